@@ -10,7 +10,7 @@ import io.coordkit.saga.SagaQuery;
 import io.coordkit.saga.Sagas;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnService;
-import io.coordkit.txn.internal.operator.BranchAdmins;
+import io.coordkit.txn.internal.BranchAdmins;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -22,7 +22,7 @@ import io.coordkit.txn.Tcc;
 import io.coordkit.txn.http.HttpAccess;
 import io.coordkit.txn.http.TxnHandler;
 import io.coordkit.txn.http.TxnServer;
-import io.coordkit.txn.internal.operator.BranchAdmins;
+import io.coordkit.txn.internal.BranchAdmins;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.InquiryEndpoint;

@@ -40,7 +40,6 @@ class InternalPackagesTest {
             modules("sql-client txn-*").mayUse("internal internal.admission txn.internal"),
             modules("sql-client txn-core txn-tcc txn-2pc txn-saga txn-outbox")
                     .mayUse("internal.budget internal.framework internal.hook jdbc.internal.runner"),
-            modules("txn-core txn-tcc txn-2pc txn-saga txn-outbox").mayUse("txn.internal.operator"),
             modules("txn-tcc txn-2pc").mayUse("txn.coordinator.internal txn.core.internal"),
             modules("txn-tcc txn-2pc txn-saga").mayUse("txn.core.internal.participant"),
             modules("txn-core").mayUse("jdbc.internal.search"),
@@ -55,12 +54,12 @@ class InternalPackagesTest {
             modules("coord-jta").mayUse("internal.framework internal.sql jdbc.internal.pool"),
             modules("coord-kafka").mayUse("internal.assembly outbox.internal txn.outbox.internal"),
             modules("coord-spring").mayUse("internal internal.assembly internal.framework internal.hook internal.sql"),
-            modules("coord-spring").mayUse("id.internal lock.internal txn.internal txn.internal.operator"),
+            modules("coord-spring").mayUse("id.internal lock.internal txn.internal"),
             modules("coord-spring-boot*-starter").mayUse("spring.internal"),
 
             // Tools. Only coordctl connects to stores itself.
             modules("coord-console coordctl")
-                    .mayUse("internal internal.assembly id.internal saga.internal txn.internal txn.internal.operator"),
+                    .mayUse("internal internal.assembly id.internal saga.internal txn.internal"),
             modules("coord-console").mayUse("internal.server lock.internal outbox.internal"),
             modules("coordctl coord-spring").mayUse("console.internal console.internal.section console.internal.web"),
             modules("coordctl")

@@ -17,7 +17,7 @@ import io.coordkit.txn.Codec;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnDetails;
 import io.coordkit.txn.http.HttpAccess;
-import io.coordkit.txn.internal.operator.BranchAdmins;
+import io.coordkit.txn.internal.BranchAdmins;
 import io.coordkit.txn.saga.GuardedSagaParticipant;
 import io.coordkit.txn.tcc.TccSteps;
 import java.net.InetSocketAddress;

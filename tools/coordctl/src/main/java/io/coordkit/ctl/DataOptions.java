@@ -1,6 +1,6 @@
 package io.coordkit.ctl;
 
-import io.coordkit.txn.internal.operator.StoredValues;
+import io.coordkit.txn.internal.StoredValues;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;

@@ -5,7 +5,7 @@ import io.coordkit.CoordException;
 import io.coordkit.console.internal.section.ItemDetail;
 import io.coordkit.console.internal.txn.PreparedSection;
 import io.coordkit.internal.logging.Runbook;
-import io.coordkit.txn.internal.operator.TxnOperatorView;
+import io.coordkit.txn.internal.TxnOperatorView;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

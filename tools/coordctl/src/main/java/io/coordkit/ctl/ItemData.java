@@ -3,7 +3,7 @@ package io.coordkit.ctl;
 import io.coordkit.console.internal.section.ShownValue;
 import io.coordkit.console.internal.section.ShownValue.Form;
 import io.coordkit.internal.logging.LogText;
-import io.coordkit.txn.internal.operator.StoredValues.Value;
+import io.coordkit.txn.internal.StoredValues.Value;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;

@@ -10,7 +10,7 @@ import io.coordkit.console.internal.section.SectionQuery;
 import io.coordkit.console.internal.section.SectionRow;
 import io.coordkit.ctl.CommonOptions.Format;
 import io.coordkit.internal.logging.SecretMasking;
-import io.coordkit.txn.internal.operator.StoredValues;
+import io.coordkit.txn.internal.StoredValues;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Locale;

@@ -1,8 +1,8 @@
 package io.coordkit.ctl;
 
 import io.coordkit.txn.Payload;
-import io.coordkit.txn.internal.operator.Advice;
-import io.coordkit.txn.internal.operator.SettleChoice;
+import io.coordkit.txn.internal.Advice;
+import io.coordkit.txn.internal.SettleChoice;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;

@@ -2,7 +2,7 @@ package io.coordkit.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.txn.internal.operator.SettleChoice;
+import io.coordkit.txn.internal.SettleChoice;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

@@ -10,7 +10,7 @@ import io.coordkit.saga.SagaStep;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
-import io.coordkit.txn.internal.operator.SettleChoice;
+import io.coordkit.txn.internal.SettleChoice;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;

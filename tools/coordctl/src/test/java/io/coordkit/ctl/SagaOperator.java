@@ -14,7 +14,7 @@ import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
-import io.coordkit.txn.internal.operator.SettleChoice;
+import io.coordkit.txn.internal.SettleChoice;
 import io.coordkit.txn.saga.GuardedSagaParticipant;
 import io.coordkit.txn.saga.SqlSagas;
 import java.io.IOException;

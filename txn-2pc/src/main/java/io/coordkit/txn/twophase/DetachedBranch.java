@@ -4,7 +4,7 @@ import io.coordkit.internal.concurrent.Backoff;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.internal.operator.XaAccess;
+import io.coordkit.txn.internal.XaAccess;
 import io.coordkit.txn.twophase.ThreePhaseRows.State;
 import io.coordkit.txn.twophase.internal.database.BranchName;
 import io.coordkit.txn.twophase.internal.database.BranchXid;

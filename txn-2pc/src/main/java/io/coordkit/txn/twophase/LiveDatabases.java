@@ -2,7 +2,7 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.CoordException;
 import io.coordkit.txn.TxnStatus;
-import io.coordkit.txn.internal.operator.XaAccess;
+import io.coordkit.txn.internal.XaAccess;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;

@@ -3,7 +3,7 @@ package io.coordkit.txn.coordinator;
 import io.coordkit.ConfigurationException;
 import io.coordkit.txn.core.internal.PermanentEntry;
 import io.coordkit.txn.internal.NamedLogs;
-import io.coordkit.txn.internal.operator.TxnEntry;
+import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.spi.TxnLog;
 import java.util.Optional;
 

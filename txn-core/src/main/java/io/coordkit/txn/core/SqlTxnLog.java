@@ -24,7 +24,7 @@ import io.coordkit.txn.core.internal.sql.OwnWrites;
 import io.coordkit.txn.core.internal.sql.SharedDecisions;
 import io.coordkit.txn.core.internal.sql.SqlClaims;
 import io.coordkit.txn.core.internal.sql.SqlLogAccess;
-import io.coordkit.txn.internal.operator.LogAccess;
+import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.spi.CoordinatorLease;
 import io.coordkit.txn.spi.TransactionalLog;
 import io.coordkit.txn.spi.TxnBranch;

@@ -4,8 +4,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.outbox.internal.StoppedMessages;
-import io.coordkit.txn.internal.operator.AttentionCause;
-import io.coordkit.txn.internal.operator.AttentionCause.Kind;
+import io.coordkit.txn.internal.AttentionCause;
+import io.coordkit.txn.internal.AttentionCause.Kind;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;

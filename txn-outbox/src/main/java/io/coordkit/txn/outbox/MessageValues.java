@@ -7,7 +7,7 @@ import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.outbox.internal.MessageHeaders;
 import io.coordkit.txn.Payload;
-import io.coordkit.txn.internal.operator.StoredValues.Value;
+import io.coordkit.txn.internal.StoredValues.Value;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;

@@ -3,7 +3,7 @@ package io.coordkit.txn.saga;
 import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.SagaState;
 import io.coordkit.saga.internal.MissingDefinition;
-import io.coordkit.txn.internal.operator.AttentionCause;
+import io.coordkit.txn.internal.AttentionCause;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;

@@ -5,7 +5,7 @@ import io.coordkit.saga.SagaStep;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.internal.PayloadChecks;
-import io.coordkit.txn.internal.operator.StoredValues.Value;
+import io.coordkit.txn.internal.StoredValues.Value;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -1,6 +1,6 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.txn.internal.operator.StuckNote;
+import io.coordkit.txn.internal.StuckNote;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.tcc.BranchNotes.Stop;
 import io.coordkit.txn.tcc.TccGuardRow.State;

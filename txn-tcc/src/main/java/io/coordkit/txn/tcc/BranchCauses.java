@@ -2,7 +2,7 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.OldestRow;
-import io.coordkit.txn.internal.operator.AttentionCause;
+import io.coordkit.txn.internal.AttentionCause;
 import io.coordkit.txn.tcc.TccGuardRow.State;
 import java.sql.ResultSet;
 import java.sql.SQLException;

@@ -1,7 +1,7 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.txn.internal.OpenBranch;
 import io.coordkit.txn.internal.TxnCommands;
-import io.coordkit.txn.internal.operator.OpenBranch;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.TxnNames;
 import java.sql.ResultSet;

@@ -3,10 +3,10 @@ package io.coordkit.txn.tcc;
 import static io.coordkit.txn.tcc.BranchAdvice.name;
 
 import io.coordkit.internal.logging.Runbook;
+import io.coordkit.txn.internal.Advice;
+import io.coordkit.txn.internal.Advice.Role;
+import io.coordkit.txn.internal.SettleChoice;
 import io.coordkit.txn.internal.TxnCommands;
-import io.coordkit.txn.internal.operator.Advice;
-import io.coordkit.txn.internal.operator.Advice.Role;
-import io.coordkit.txn.internal.operator.SettleChoice;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.tcc.BranchNotes.Stop;
 import io.coordkit.txn.tcc.TccGuardRow.State;

@@ -12,7 +12,7 @@ import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.core.internal.participant.ParticipantEntry;
 import io.coordkit.txn.core.internal.participant.QueuedCall;
 import io.coordkit.txn.core.internal.participant.TryLocks;
-import io.coordkit.txn.internal.operator.BranchAdmins;
+import io.coordkit.txn.internal.BranchAdmins;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;

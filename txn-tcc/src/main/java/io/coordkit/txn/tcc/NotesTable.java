@@ -3,7 +3,7 @@ package io.coordkit.txn.tcc;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.internal.BranchIdentity;
-import io.coordkit.txn.internal.operator.StoredValues.Value;
+import io.coordkit.txn.internal.StoredValues.Value;
 import io.coordkit.txn.tcc.BranchNotes.Stop;
 import io.coordkit.txn.tcc.TccGuardRow.State;
 import java.sql.ResultSet;

@@ -1,9 +1,9 @@
 package io.coordkit.txn.tcc;
 
 import io.coordkit.txn.BranchDetails;
+import io.coordkit.txn.internal.Advice;
+import io.coordkit.txn.internal.AttentionCause;
 import io.coordkit.txn.internal.BranchIdentity;
-import io.coordkit.txn.internal.operator.Advice;
-import io.coordkit.txn.internal.operator.AttentionCause;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.tcc.BranchNotes.Stop;
 import io.coordkit.txn.tcc.TccGuardRow.State;

@@ -11,7 +11,7 @@ import io.coordkit.txn.TccTransaction;
 import io.coordkit.txn.core.CrashPoint.Moment;
 import io.coordkit.txn.core.CrashPoint.Victim;
 import io.coordkit.txn.core.SimulatedParticipant.Effect;
-import io.coordkit.txn.internal.operator.TxnEntry;
+import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.Inquiry;

@@ -8,7 +8,7 @@ import io.coordkit.txn.Tcc;
 import io.coordkit.txn.core.FileTxnLog;
 import io.coordkit.txn.core.RetrySchedule;
 import io.coordkit.txn.core.SqlTxnLog;
-import io.coordkit.txn.internal.operator.LogAccess;
+import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.TxnBranch;

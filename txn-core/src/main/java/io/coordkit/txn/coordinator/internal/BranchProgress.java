@@ -1,8 +1,8 @@
 package io.coordkit.txn.coordinator.internal;
 
 import io.coordkit.txn.TxnDetails;
-import io.coordkit.txn.internal.operator.StuckNote;
-import io.coordkit.txn.internal.operator.TxnOperatorView;
+import io.coordkit.txn.internal.StuckNote;
+import io.coordkit.txn.internal.TxnOperatorView;
 import io.coordkit.txn.spi.TxnBranch;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;

@@ -1,9 +1,9 @@
 package io.coordkit.txn.coordinator.internal;
 
 import io.coordkit.txn.TxnStatus;
-import io.coordkit.txn.internal.operator.LogAccess;
-import io.coordkit.txn.internal.operator.StuckTransactions;
-import io.coordkit.txn.internal.operator.TxnEntry;
+import io.coordkit.txn.internal.LogAccess;
+import io.coordkit.txn.internal.StuckTransactions;
+import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.spi.TxnBranch;
 import java.time.Duration;
 import java.time.Instant;

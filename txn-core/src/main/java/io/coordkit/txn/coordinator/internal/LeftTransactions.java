@@ -1,7 +1,7 @@
 package io.coordkit.txn.coordinator.internal;
 
 import io.coordkit.internal.logging.Runbook;
-import io.coordkit.txn.internal.operator.TxnEntry;
+import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnRecord;
 import java.time.Duration;

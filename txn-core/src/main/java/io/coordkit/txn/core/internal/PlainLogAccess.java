@@ -1,9 +1,9 @@
 package io.coordkit.txn.core.internal;
 
 import io.coordkit.txn.TxnStatus;
-import io.coordkit.txn.internal.operator.LogAccess;
-import io.coordkit.txn.internal.operator.LogPosition;
-import io.coordkit.txn.internal.operator.TxnEntry;
+import io.coordkit.txn.internal.LogAccess;
+import io.coordkit.txn.internal.LogPosition;
+import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnLog;

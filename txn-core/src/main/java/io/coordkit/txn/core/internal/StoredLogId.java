@@ -3,7 +3,7 @@ package io.coordkit.txn.core.internal;
 import io.coordkit.CoordException.Kind;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.internal.CoordinatorId;
-import io.coordkit.txn.internal.operator.TxnEntry;
+import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.spi.TxnLog;
 import java.util.Optional;
 import java.util.Set;

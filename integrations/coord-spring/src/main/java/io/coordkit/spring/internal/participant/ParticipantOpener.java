@@ -8,7 +8,7 @@ import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.spring.internal.ApplicationWork;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.internal.operator.BranchAdmins;
+import io.coordkit.txn.internal.BranchAdmins;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.tcc.GuardedParticipant;

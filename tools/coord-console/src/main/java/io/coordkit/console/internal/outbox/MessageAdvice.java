@@ -1,13 +1,13 @@
 package io.coordkit.console.internal.outbox;
 
-import static io.coordkit.txn.internal.operator.Advice.WHAT_TO_DO;
+import static io.coordkit.txn.internal.Advice.WHAT_TO_DO;
 
 import io.coordkit.outbox.OutboxAdmin.Entry;
 import io.coordkit.outbox.OutboxAdmin.Waiting;
 import io.coordkit.outbox.internal.StoppedMessages;
+import io.coordkit.txn.internal.Advice;
+import io.coordkit.txn.internal.Advice.Role;
 import io.coordkit.txn.internal.TxnCommands;
-import io.coordkit.txn.internal.operator.Advice;
-import io.coordkit.txn.internal.operator.Advice.Role;
 import java.util.ArrayList;
 import java.util.List;
 

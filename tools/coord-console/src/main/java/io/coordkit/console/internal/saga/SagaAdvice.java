@@ -1,13 +1,13 @@
 package io.coordkit.console.internal.saga;
 
-import static io.coordkit.txn.internal.operator.Advice.WHAT_TO_DO;
+import static io.coordkit.txn.internal.Advice.WHAT_TO_DO;
 
 import io.coordkit.saga.SagaDetails;
 import io.coordkit.saga.internal.GuardedCall;
 import io.coordkit.saga.internal.MissingDefinition;
+import io.coordkit.txn.internal.Advice;
+import io.coordkit.txn.internal.Advice.Role;
 import io.coordkit.txn.internal.TxnCommands;
-import io.coordkit.txn.internal.operator.Advice;
-import io.coordkit.txn.internal.operator.Advice.Role;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;

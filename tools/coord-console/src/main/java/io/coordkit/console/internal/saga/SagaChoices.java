@@ -1,10 +1,10 @@
 package io.coordkit.console.internal.saga;
 
 import io.coordkit.saga.SagaDetails;
+import io.coordkit.txn.internal.Advice;
+import io.coordkit.txn.internal.Advice.Role;
+import io.coordkit.txn.internal.SettleChoice;
 import io.coordkit.txn.internal.TxnCommands;
-import io.coordkit.txn.internal.operator.Advice;
-import io.coordkit.txn.internal.operator.Advice.Role;
-import io.coordkit.txn.internal.operator.SettleChoice;
 
 /** Finds the words for settling the call at which a saga has stopped. */
 final class SagaChoices {

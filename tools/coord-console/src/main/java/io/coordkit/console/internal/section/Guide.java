@@ -1,6 +1,6 @@
 package io.coordkit.console.internal.section;
 
-import io.coordkit.txn.internal.operator.Advice;
+import io.coordkit.txn.internal.Advice;
 import java.util.List;
 
 /**

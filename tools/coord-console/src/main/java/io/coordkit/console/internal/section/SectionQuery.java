@@ -1,6 +1,6 @@
 package io.coordkit.console.internal.section;
 
-import io.coordkit.txn.internal.operator.AttentionCause;
+import io.coordkit.txn.internal.AttentionCause;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
 import java.util.List;

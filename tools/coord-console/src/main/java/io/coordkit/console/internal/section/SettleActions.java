@@ -1,8 +1,8 @@
 package io.coordkit.console.internal.section;
 
 import io.coordkit.console.internal.section.Section.Action;
-import io.coordkit.txn.internal.operator.Advice;
-import io.coordkit.txn.internal.operator.SettleChoice;
+import io.coordkit.txn.internal.Advice;
+import io.coordkit.txn.internal.SettleChoice;
 
 /** The actions by which an operator ends a call: stop it, check its effect, and choose what Coordkit does next. */
 public final class SettleActions {

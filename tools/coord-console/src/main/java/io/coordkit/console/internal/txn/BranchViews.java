@@ -12,7 +12,7 @@ import io.coordkit.console.internal.section.Timeline.Mark;
 import io.coordkit.console.internal.section.Timeline.Tone;
 import io.coordkit.internal.logging.Runbook;
 import io.coordkit.txn.BranchDetails;
-import io.coordkit.txn.internal.operator.Advice;
+import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.spi.Operation;
 import java.util.List;
 import java.util.Locale;

@@ -1,15 +1,15 @@
 package io.coordkit.console.internal.txn;
 
-import static io.coordkit.txn.internal.operator.Advice.WHAT_TO_DO;
+import static io.coordkit.txn.internal.Advice.WHAT_TO_DO;
 
 import io.coordkit.console.internal.txn.TxnBranches.Waiting;
+import io.coordkit.txn.internal.Advice;
+import io.coordkit.txn.internal.Advice.Role;
+import io.coordkit.txn.internal.LogAccess;
+import io.coordkit.txn.internal.OpenBranch;
+import io.coordkit.txn.internal.StuckNote;
 import io.coordkit.txn.internal.TxnCommands;
-import io.coordkit.txn.internal.operator.Advice;
-import io.coordkit.txn.internal.operator.Advice.Role;
-import io.coordkit.txn.internal.operator.LogAccess;
-import io.coordkit.txn.internal.operator.OpenBranch;
-import io.coordkit.txn.internal.operator.StuckNote;
-import io.coordkit.txn.internal.operator.TxnEntry;
+import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.spi.BranchReply.Code;
 import java.util.ArrayList;
 import java.util.List;

@@ -1,9 +1,9 @@
 package io.coordkit.console.internal.txn;
 
 import io.coordkit.txn.BranchAdmin;
-import io.coordkit.txn.internal.operator.OpenBranch;
-import io.coordkit.txn.internal.operator.TxnEntry;
-import io.coordkit.txn.internal.operator.TxnOperatorView;
+import io.coordkit.txn.internal.OpenBranch;
+import io.coordkit.txn.internal.TxnEntry;
+import io.coordkit.txn.internal.TxnOperatorView;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;

@@ -1,7 +1,7 @@
 package io.coordkit.console.internal.txn;
 
-import io.coordkit.txn.internal.operator.TxnEntry;
-import io.coordkit.txn.internal.operator.TxnOperatorView;
+import io.coordkit.txn.internal.TxnEntry;
+import io.coordkit.txn.internal.TxnOperatorView;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.List;

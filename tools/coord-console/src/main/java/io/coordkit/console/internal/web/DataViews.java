@@ -1,8 +1,8 @@
 package io.coordkit.console.internal.web;
 
 import io.coordkit.console.internal.section.ShownValue;
-import io.coordkit.txn.internal.operator.StoredValues;
-import io.coordkit.txn.internal.operator.StoredValues.Value;
+import io.coordkit.txn.internal.StoredValues;
+import io.coordkit.txn.internal.StoredValues.Value;
 import java.util.List;
 import java.util.Map;
 

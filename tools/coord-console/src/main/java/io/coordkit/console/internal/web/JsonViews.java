@@ -7,7 +7,7 @@ import io.coordkit.console.internal.section.Section;
 import io.coordkit.console.internal.section.SectionRow;
 import io.coordkit.internal.StoreUse;
 import io.coordkit.internal.logging.SecretMasking;
-import io.coordkit.txn.internal.operator.StoredValues;
+import io.coordkit.txn.internal.StoredValues;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.HashMap;

@@ -16,7 +16,7 @@ import io.coordkit.saga.SagaStep;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.TxnStatus;
-import io.coordkit.txn.internal.operator.SettleChoice;
+import io.coordkit.txn.internal.SettleChoice;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import java.io.IOException;

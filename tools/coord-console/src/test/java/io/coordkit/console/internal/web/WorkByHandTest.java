@@ -11,7 +11,7 @@ import io.coordkit.console.internal.section.LiveParts;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SignalOutcome;
 import io.coordkit.testkit.Patiently;
-import io.coordkit.txn.internal.operator.SettleChoice;
+import io.coordkit.txn.internal.SettleChoice;
 import io.coordkit.txn.saga.SqlSagas;
 import java.io.IOException;
 import java.nio.file.Files;

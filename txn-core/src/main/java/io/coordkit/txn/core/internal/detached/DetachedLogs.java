@@ -8,7 +8,7 @@ import io.coordkit.jdbc.internal.source.DriverLogin;
 import io.coordkit.sql.JdbcUrl;
 import io.coordkit.txn.core.internal.files.DetachedFileLog;
 import io.coordkit.txn.core.internal.sql.DetachedSqlLog;
-import io.coordkit.txn.internal.operator.LogAccess;
+import io.coordkit.txn.internal.LogAccess;
 import java.net.URI;
 import java.nio.file.FileSystemNotFoundException;
 import java.nio.file.Path;

@@ -2,8 +2,8 @@ package io.coordkit.txn.core.internal.participant;
 
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.internal.PayloadChecks;
+import io.coordkit.txn.internal.StoredValues.Expected;
 import io.coordkit.txn.internal.StrictReader;
-import io.coordkit.txn.internal.operator.StoredValues.Expected;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Objects;

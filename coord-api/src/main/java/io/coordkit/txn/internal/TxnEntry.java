@@ -1,4 +1,4 @@
-package io.coordkit.txn.internal.operator;
+package io.coordkit.txn.internal;
 
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.spi.TxnBranch;

@@ -1,4 +1,4 @@
-package io.coordkit.txn.internal.operator;
+package io.coordkit.txn.internal;
 
 import io.coordkit.txn.Payload;
 import java.util.List;

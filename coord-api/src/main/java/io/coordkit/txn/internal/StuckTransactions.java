@@ -1,8 +1,8 @@
-package io.coordkit.txn.internal.operator;
+package io.coordkit.txn.internal;
 
 import io.coordkit.txn.TxnDetails;
 import io.coordkit.txn.TxnState;
-import io.coordkit.txn.internal.operator.AttentionCause.Kind;
+import io.coordkit.txn.internal.AttentionCause.Kind;
 import io.coordkit.txn.spi.BranchReply.Code;
 import java.time.Duration;
 import java.time.Instant;

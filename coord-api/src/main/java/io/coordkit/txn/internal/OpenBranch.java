@@ -1,12 +1,9 @@
-package io.coordkit.txn.internal.operator;
+package io.coordkit.txn.internal;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.BranchDetails;
-import io.coordkit.txn.internal.BranchIdentity;
-import io.coordkit.txn.internal.CoordinatorId;
-import io.coordkit.txn.internal.TxnCommands;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;

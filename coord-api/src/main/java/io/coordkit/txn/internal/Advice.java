@@ -1,4 +1,4 @@
-package io.coordkit.txn.internal.operator;
+package io.coordkit.txn.internal;
 
 import java.util.List;
 import org.jspecify.annotations.Nullable;

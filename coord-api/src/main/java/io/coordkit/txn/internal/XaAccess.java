@@ -1,9 +1,8 @@
-package io.coordkit.txn.internal.operator;
+package io.coordkit.txn.internal;
 
 import io.coordkit.CoordException;
 import io.coordkit.config.Settings;
 import io.coordkit.txn.TxnStatus;
-import io.coordkit.txn.internal.BranchIdentity;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

@@ -1,4 +1,4 @@
-package io.coordkit.txn.internal.operator;
+package io.coordkit.txn.internal;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
