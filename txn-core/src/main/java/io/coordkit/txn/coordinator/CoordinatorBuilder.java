@@ -226,6 +226,9 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
      * Sets how often a participant is called to confirm or cancel a branch, before the transaction is marked for an
      * operator.
      *
+     * <p>A coordinator that lacks a participant of an abandoned transaction first waits for another coordinator to take
+     * over. That wait is this number times the longest wait between two attempts, up to one hour.
+     *
      * @param newMaxAttempts 1 or greater
      */
     public final B maxAttempts(int newMaxAttempts) {
