@@ -22,7 +22,9 @@ public final class ConsoleHandler {
     /** The beginning of all paths that read or change data. */
     public static final String API = "api/";
 
+    /** The maximum wait for one store. If it does not answer in time, the console still shows the other stores. */
     private static final Duration STORE_LIMIT = Duration.ofSeconds(20);
+
     private static final int PAGE_ROWS = 50;
 
     private final Map<String, SectionCalls> sections = new LinkedHashMap<>();
