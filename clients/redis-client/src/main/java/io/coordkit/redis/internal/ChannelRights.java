@@ -11,6 +11,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Warns once for each lock client whose Redis user may not use the channels for wake-ups. Since Redis 7, a new user has
  * no channels by default. Thread-safe.
+ *
+ * <p>Such a client asks four times a second whether a lock has become free. When it releases a lock, waiting clients
+ * with other users notice that only after up to a third of their TTL.
  */
 public final class ChannelRights {
     private static final Logger log = LoggerFactory.getLogger(ChannelRights.class);
