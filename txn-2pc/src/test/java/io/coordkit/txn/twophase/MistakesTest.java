@@ -98,7 +98,7 @@ public class MistakesTest {
                     "lends connections as they are",
                     "X2 X14 X49",
                     in(
-                            MutantLoader.RUNNER + "RestrictedConnection$Lent",
+                            MutantLoader.RUNNER + "RestrictedConnection$Restricted",
                             named("invoke"),
                             MethodCall.invoke(named("call")).withArgument(1, 2))),
             mistake(
