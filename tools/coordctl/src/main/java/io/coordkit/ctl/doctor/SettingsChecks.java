@@ -80,7 +80,8 @@ final class SettingsChecks {
                 list.warn(
                         "The coordinator's name is random, so after a restart its transactions wait for the end of its lease",
                         "Set " + settings.fullKey("name")
-                                + " to a name that is unique and stays the same after a restart");
+                                + " to a name that differs for each process, and stays the same after its restart,"
+                                + " such as the name of its pod");
             }
         });
         list.check("home", "The log has a name", () -> {

@@ -93,7 +93,8 @@ public final class GuardedCalls {
             throw new TxnException(
                     call + " got no connection to the participant's database: " + e.getMessage()
                             + ". If the pool is used up by callers that hold a connection while they wait for a"
-                            + " transaction, give the participant a pool of its own",
+                            + " transaction, let them return it first, or give the participant a pool of its own."
+                            + " See docs/production/pools.md",
                     e);
         } catch (RuntimeException | SQLException e) {
             String failed = call + " failed at attempt " + attempts;
