@@ -2,7 +2,7 @@
 MVN := ./mvnw -B
 RELEASED = $(shell awk '/^[a-z]/ { print $$1 "@released" }' compatibility/released/tests.txt)
 # make test leaves these to make test-platforms: the modules that only repeat, and the tests with the tag "platform" in other modules.
-REPEATING = coord-spring-boot3-starter redis-lettuce examples/spring examples/kafka examples/quarkus
+REPEATING = coord-spring-boot3-starter redis-lettuce lock-zookeeper id-store-zookeeper id-store-etcd examples/spring examples/kafka examples/quarkus
 TAGGED = $(shell grep -rlF 'Tag("platform")' */src/test */*/src/test | sed 's|/src/test/.*|@platform|' | sort -u)
 
 .PHONY: help demo compose-demo check lint test test-platforms compatibility maven conformance soak faults coverage mutations bench coordctl format settings docs docs-test javadoc release
@@ -36,7 +36,7 @@ compatibility: ## run the last release's examples and contracts on the current m
 	scripts/install-test-servers
 	scripts/run-tests compatibility other-libraries txn-core $(RELEASED) -Dtest.groups=compatibility -Dtest.forks=1
 
-test-platforms: ## repeat rules on further databases, clients and frameworks, on the newest JDK, and with the oldest client libraries
+test-platforms: ## repeat rules on further servers, clients and frameworks, on the newest JDK, and with the oldest client libraries
 	scripts/install-test-servers
 	scripts/run-tests $(REPEATING) $(TAGGED) coord-memory@newest coord-spring-boot-starter@newest -Dtest.forks=1
 	scripts/test-oldest-clients

@@ -8,12 +8,14 @@ import io.coordkit.testkit.server.FakedClock;
 import io.coordkit.testkit.server.RedisServer;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 
 /**
  * Three nodes whose wall clocks are set. One wrong clock does no harm. If it is set forward, that node forgets its
  * votes, but the others keep theirs. If it is set back, that node counts as new and does not vote. If all clocks are
  * set forward together, the nodes forget a holder.
  */
+@Tag("platform")
 class RedlockClockFaultTest extends LockFaultSuite {
     @Override
     protected FaultStore startStore() {

@@ -7,8 +7,10 @@ import io.coordkit.testkit.lock.fault.LockFaults;
 import io.coordkit.testkit.server.RedisServer;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /** Five independent Redis servers that lose their data when they stop. */
+@Tag("platform")
 class RedlockFaultTest extends LockFaultSuite {
     private static final int NODES = 5;
 
