@@ -50,7 +50,7 @@ public record TxnTerms(Duration timeout, Duration phase2Timeout, List<Operation>
      * @param newPhase2Timeout 1 ms to 1 hour
      */
     public TxnTerms withPhase2Timeout(Duration newPhase2Timeout) {
-        return new TxnTerms(timeout, checked("patience", newPhase2Timeout), rounds);
+        return new TxnTerms(timeout, checked("awaitPhase2", newPhase2Timeout), rounds);
     }
 
     private static Duration checked(String field, Duration value) {
