@@ -126,7 +126,8 @@ class TccCoordinatorTest {
                         .open()) {
             other.begin("gid").timeout(LONG).run(tx -> tx.enlist("stock", new byte[0]));
             Inquiry inquiry = new Inquiry("gid", "1", origins.take());
-            assertThatThrownBy(() -> answer(asked, inquiry)).hasMessageContaining("home(...)");
+            assertThatThrownBy(() -> answer(asked, inquiry))
+                    .hasMessageContainingAll("Coordkit.on(...).name(...)", "coordkit.tcc.replaces");
             assertThat(asked.outcome("gid")).isEmpty();
             assertThat(answer(other, inquiry)).isInstanceOf(InquiryReply.Confirm.class);
             String coordinator = inquiry.origin().coordinator();

@@ -51,7 +51,9 @@ public final class StoredLogId {
                     Kind.NOT_CONFIGURED,
                     "Coordinator '" + coordinator
                             + "' belongs to another transaction log than the one that was asked. Give each"
-                            + " service its own name, with Coordkit.on(...).name(...) or the setting coordkit.name, and let the participant ask each service. If the other log is lost and this one replaces it, set coordkit.tcc.replaces or coordkit.two-phase.replaces to "
+                            + " service its own name, with Coordkit.on(...).name(...) or the setting"
+                            + " coordkit.name, and let the participant ask each service. If the other log is lost and"
+                            + " this one replaces it, set coordkit.tcc.replaces or coordkit.two-phase.replaces to "
                             + mark,
                     null);
         }
