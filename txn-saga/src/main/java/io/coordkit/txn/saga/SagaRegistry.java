@@ -74,8 +74,8 @@ final class SagaRegistry {
             boolean hasNamesake =
                     registered.keySet().stream().map(Saga::toString).anyMatch(definition.toString()::equals);
             throw new IllegalStateException(definition + " is not registered"
-                    + (hasNamesake ? " with this definition" : "")
-                    + ". Keep the definition in a constant. " + Remedy.ADD_SAGA);
+                    + (hasNamesake ? " with this definition. Pass the same Saga object that you have declared" : "")
+                    + ". " + Remedy.ADD_SAGA);
         }
         return plan;
     }

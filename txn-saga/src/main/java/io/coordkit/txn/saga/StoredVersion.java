@@ -23,9 +23,9 @@ record StoredVersion(SagaRow row, Map<String, SagaPlan<?>> plans) {
     <R> Optional<R> result(SagaStep<?, R> step) {
         Optional<byte[]> bytes = StepResults.bytes(row, step);
         if (bytes.isPresent() && step.result().isPresent() && !mayRead(step, bytes.get())) {
-            throw new IllegalStateException(
-                    started() + ", and the given step '" + step.name() + "' could misread its"
-                            + " result. Add that version with saga(...) or as a Spring bean, and pass its step. status().version() tells the version");
+            throw new IllegalStateException(started() + ", and the given step '" + step.name() + "' could misread its"
+                    + " result. Add that version with saga(...) or as a Spring bean, and pass its step."
+                    + " status().version() tells the version");
         }
         return StepResults.read(row, step);
     }

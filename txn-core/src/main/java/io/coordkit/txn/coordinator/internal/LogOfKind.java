@@ -97,7 +97,8 @@ public class LogOfKind implements TxnLog, LogAccess.Source {
         if (unknown.isPresent() && leftAlone.add(withoutKind.gid())) {
             logger.warn(
                     "Transaction {}: left to another coordinator, because its kind is unknown and participant '{}' is"
-                            + " not registered here. If no coordinator on this log knows that participant, add it with Coordkit.on(...).participant(...), or in Spring as a bean or a setting",
+                            + " not registered here. If no coordinator on this log knows that participant, add it with"
+                            + " Coordkit.on(...).participant(...), or in Spring as a bean or a setting",
                     withoutKind.gid(),
                     unknown.get());
         }

@@ -121,8 +121,8 @@ final class TxnAdvice {
         return retry(
                 Role.RECOMMENDED,
                 WHAT_TO_DO,
-                "Remove the cause at the participant. If the coordinator does not know the participant, add it with participant(...), or in Spring as a bean or a setting. Then retry"
-                        + " the transaction");
+                "Remove the cause at the participant. If the coordinator does not know the participant, add it with"
+                        + " participant(...), or in Spring as a bean or a setting. Then retry the transaction");
     }
 
     boolean hasEndedAsDecided() {
