@@ -30,9 +30,10 @@ lint: ## check the format, warnings, null safety and the released API; MODULE=lo
 test: maven ## test every rule once; MODULE=lock-redis tests one module, with its repetitions
 	@scripts/with-progress 'echo "installing the servers"' scripts/install-test-servers
 	$(if $(MODULE),,WITHOUT_MODULES='$(subst $() ,|,@newest other-libraries $(REPEATING))') \
-		scripts/run-tests $(or $(MODULE),'-Dtest.groups=!compatibility&!platform')
+		scripts/run-tests $(MODULE) '-Dtest.groups=!compatibility$(if $(MODULE),,&!platform)'
 
 compatibility: ## run the last release's examples and contracts on the current modules, and the tests beside releases and other libraries
+	scripts/released-jars
 	scripts/install-test-servers
 	scripts/run-tests compatibility other-libraries txn-core $(RELEASED) -Dtest.groups=compatibility -Dtest.forks=1
 
@@ -46,6 +47,7 @@ conformance: ## run all contracts on servers in containers, and write the result
 
 # With the optimizing compiler, a module needs about three times the processor time. So fewer modules run at once.
 soak: ## run everything at full size and with new seeds, then make faults and make conformance; SOAK='id-segment -Dcoordkit.soak.ids=1000000' runs only one module
+	scripts/released-jars
 	scripts/install-test-servers --soak
 	MODULES_AT_ONCE=$(or $(MODULES_AT_ONCE),3) scripts/run-tests $(SOAK) -Dcoordkit.full=true -Dtest.jvm= -Dtest.excludedGroups='conformance|faults'
 	$(if $(SOAK),,scripts/run-tests integrations/coord-spring-boot-starter -Dboot=4.1)
@@ -62,6 +64,7 @@ faults: ## test locks and their peers under faults, repeatedly for FAULTS=PT10M 
 	scripts/fault-table
 
 coverage: ## run the tests with JaCoCo, and write one report to target/coverage; MODULE=lock-redis measures one module
+	scripts/released-jars
 	scripts/install-test-servers
 	scripts/coverage $(MODULE)
 
@@ -69,6 +72,7 @@ mutations: ## plant mistakes in the core classes with PIT, and count those that 
 	scripts/mutations $(SUBJECT)
 
 bench: ## run the benchmarks; BENCH=regex selects some
+	scripts/released-jars || echo "Only ReleaseTable needs these jars"
 	scripts/install-test-servers
 	$(MVN) -q -Dmaven.test.skip=true -Ptests -pl benchmarks -am compile org.codehaus.mojo:exec-maven-plugin:3.6.4:exec -Dbench='$(or $(BENCH),.*)'
 

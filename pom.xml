@@ -152,8 +152,8 @@
 
     <!-- True for modules that are no library, so that there is no released jar to compare with. -->
     <compatibility.skip>false</compatibility.skip>
-    <!-- The jars of the last release. -->
-    <released.jars>${maven.multiModuleProjectDirectory}/compatibility/released/lib/1d5e86ec</released.jars>
+    <!-- The jars of the last release. scripts/released-jars provides them. -->
+    <released.jars>${maven.multiModuleProjectDirectory}/target/released/3f231660</released.jars>
 
     <!-- The JUnit tags to run; see docs/contributors/tests.md. -->
     <test.groups />
@@ -882,6 +882,12 @@
                   <rules>
                     <requirePluginVersions />
                     <requireUpperBoundDeps />
+                    <requireFilesExist>
+                      <files>
+                        <file>${released.jars}</file>
+                      </files>
+                      <message>The jars of the last release are missing. Run scripts/released-jars</message>
+                    </requireFilesExist>
                   </rules>
                 </configuration>
               </execution>

@@ -20,6 +20,7 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
+          fetch-depth: 0 # the released jars come from the history
           persist-credentials: false
       - uses: ./.github/actions/prepare
       - run: make lint
@@ -52,6 +53,7 @@ jobs:
       - run: apt-get update -qq && apt-get install -y -qq ca-certificates curl git make unzip zstd
       - uses: actions/checkout@v5
         with:
+          fetch-depth: 0 # the released jars come from the history
           persist-credentials: false
       - uses: ./.github/actions/prepare
       - run: make compatibility

@@ -1,5 +1,6 @@
 package io.coordkit.benchmarks;
 
+import io.coordkit.testkit.internal.ReleasedJars;
 import java.io.File;
 import java.io.IOException;
 import java.net.URL;
@@ -17,8 +18,6 @@ import org.jspecify.annotations.Nullable;
  * libraries, so Java compiles those only once. Thread-safe.
  */
 final class ReleaseLoader extends URLClassLoader {
-    private static final Path RELEASED = Path.of("../compatibility/released/lib");
-
     private ReleaseLoader(URL[] classPath) {
         super(classPath, ReleaseLoader.class.getClassLoader());
     }
@@ -30,7 +29,7 @@ final class ReleaseLoader extends URLClassLoader {
     }
 
     static ReleaseLoader ofRelease(String commit) throws IOException {
-        try (Stream<Path> jars = Files.list(RELEASED.resolve(commit))) {
+        try (Stream<Path> jars = Files.list(ReleasedJars.of(commit))) {
             return of(jars.toList());
         }
     }

@@ -14,6 +14,7 @@ import java.util.jar.JarFile;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
@@ -21,6 +22,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * Finds changes that the comparison of jars in the build misses. Record patterns and exhaustive switches in users'
  * programs compile only with the same components, constants and permitted types.
  */
+@Tag("compatibility")
 class PublicTypesTest {
     /** The records and enums of {@code coord-spring}. Its other classes cannot be loaded without Spring. */
     private static final Pattern WITHOUT_SPRING = Pattern.compile(".*\\.(CoordkitProperties|Locked)(\\$.*)?");

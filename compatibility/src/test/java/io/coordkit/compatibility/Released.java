@@ -2,10 +2,12 @@ package io.coordkit.compatibility;
 
 import io.coordkit.product.fixtures.Database;
 import io.coordkit.testkit.TestSize;
+import io.coordkit.testkit.internal.ReleasedJars;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -30,15 +32,20 @@ final class Released {
     /** The commit of the fifth release. */
     static final String FIFTH = "1d5e86ec";
 
-    static final String LAST = FIFTH;
+    /** The commit of the sixth release. */
+    static final String SIXTH = "3f231660";
 
-    static final List<String> ALL = List.of(FIRST, SECOND, THIRD, FOURTH, FIFTH);
+    static final String LAST = SIXTH;
 
-    /** The releases whose modules the repository contains. The third one takes part only in full runs. */
+    static final List<String> ALL = List.of(FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH);
+
+    /** The releases with jars of their modules. The third and the fifth take part only in full runs. */
     static final List<String> WITH_JARS = TestSize.isFull() ? since(SECOND) : List.of(SECOND, FOURTH, LAST);
 
     private static final Path HOME = Path.of("released").toAbsolutePath();
-    private static final Pattern MODULE = Pattern.compile(".*[/\\\\]([a-z0-9-]+)[/\\\\]target[/\\\\].+");
+    private static final Set<String> TEST_CODE = Set.of("compatibility", "product-tests");
+    private static final Pattern MODULE =
+            Pattern.compile(".*[/\\\\]([a-z0-9-]+)[/\\\\]target[/\\\\][^/\\\\]+");
     private static final Pattern INSTALLED =
             Pattern.compile(".*[/\\\\]io[/\\\\]coordkit[/\\\\]([a-z0-9-]+)[/\\\\][^/\\\\]+[/\\\\][^/\\\\]+\\.jar");
 
@@ -85,12 +92,17 @@ final class Released {
         return classPath(release, "samples"::equals);
     }
 
+    /** A module without a jar in that release is left out, so that current code never passes for released code. */
     static String classPath(String release, Predicate<String> replaced) {
         return entries()
-                .map(entry -> replaced.test(module(entry)) && Files.exists(jar(release, entry))
-                        ? jar(release, entry).toString()
-                        : entry)
+                .flatMap(entry -> isProduct(module(entry)) && replaced.test(module(entry))
+                        ? Stream.of(jar(release, entry)).filter(Files::exists).map(Path::toString)
+                        : Stream.of(entry))
                 .collect(Collectors.joining(File.pathSeparator));
+    }
+
+    private static boolean isProduct(String module) {
+        return !module.isEmpty() && !TEST_CODE.contains(module);
     }
 
     private static Stream<String> entries() {
@@ -98,7 +110,7 @@ final class Released {
     }
 
     private static Path jar(String release, String entry) {
-        return HOME.resolve("lib").resolve(release).resolve(module(entry) + ".jar");
+        return ReleasedJars.of(release).resolve(module(entry) + ".jar");
     }
 
     /** The module of a class path entry; empty for a library. */

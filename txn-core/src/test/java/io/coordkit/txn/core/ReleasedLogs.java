@@ -1,5 +1,6 @@
 package io.coordkit.txn.core;
 
+import io.coordkit.testkit.internal.ReleasedJars;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.MalformedURLException;
@@ -15,9 +16,7 @@ import java.util.stream.Stream;
 
 /** The transaction logs of a release, in a class loader of their own. */
 final class ReleasedLogs implements AutoCloseable {
-    static final List<String> COMMITS = List.of("fa806adb", "e350e18e", "5277d40a", "1d5e86ec");
-
-    private static final Path JARS = Path.of("../compatibility/released/lib");
+    static final List<String> COMMITS = List.of("fa806adb", "e350e18e", "5277d40a", "1d5e86ec", "3f231660");
 
     private final URLClassLoader classes;
     private final BiFunction<Object, String, List<String>> user;
@@ -25,11 +24,8 @@ final class ReleasedLogs implements AutoCloseable {
     ReleasedLogs(String commit) throws IOException {
         List<URL> path = new ArrayList<>();
         try (DirectoryStream<Path> jars =
-                Files.newDirectoryStream(JARS.resolve(commit), "{txn-core,sql-client,coord-api}.jar")) {
+                Files.newDirectoryStream(ReleasedJars.of(commit), "{txn-core,sql-client,coord-api}.jar")) {
             jars.forEach(jar -> path.add(url(jar)));
-        }
-        if (path.isEmpty()) {
-            throw new IllegalStateException("No jars of release " + commit + " in " + JARS.toAbsolutePath());
         }
         // The released jars come first, so that they hide the classes of today.
         Stream.of(System.getProperty("java.class.path").split(java.io.File.pathSeparator, -1))

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.Crowd;
 import io.coordkit.testkit.TestSize;
+import io.coordkit.testkit.internal.ReleasedJars;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,9 +63,7 @@ class RepeatedRunsTest {
     @Tag("soak")
     void theThirdReleaseFails(@TempDir Path directory) throws Exception {
         String classPath = Stream.of("coord-api", "sql-client", "txn-core", "txn-tcc")
-                .map(module -> Path.of("../compatibility/released/lib/e350e18e", module + ".jar")
-                                .toAbsolutePath()
-                        + File.pathSeparator)
+                .map(module -> ReleasedJars.of("e350e18e").resolve(module + ".jar") + File.pathSeparator)
                 .collect(Collectors.joining("", "", System.getProperty("java.class.path")));
         Path output = directory.resolve("output");
 
