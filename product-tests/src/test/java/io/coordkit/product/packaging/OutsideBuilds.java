@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
 import java.nio.file.FileSystemException;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -44,7 +45,7 @@ final class OutsideBuilds {
         if (Files.notExists(repository)) {
             return;
         }
-        try (Stream<Path> files = Files.walk(repository)) {
+        try (Stream<Path> files = Files.walk(repository, FileVisitOption.FOLLOW_LINKS)) {
             for (Path file : files.filter(Files::isRegularFile).toList()) {
                 if (DOWNLOADED.matcher(file.toString()).find() && !file.startsWith(repository.resolve("io/coordkit"))) {
                     Path link = WORK.resolve("m2").resolve(repository.relativize(file));
