@@ -64,6 +64,8 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
+    <!-- The number of the release in docs/production/upgrades.md. The Maven version stays, because users' POMs name it. -->
+    <coordkit.release>7</coordkit.release>
 
     <!-- That of Quarkus 3.33. -->
     <agroal.version>3.0.1</agroal.version>
@@ -480,6 +482,7 @@
               <manifestEntries>
                 <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
                 <Implementation-Version>${project.version}</Implementation-Version>
+                <Coordkit-Release>${coordkit.release}</Coordkit-Release>
               </manifestEntries>
             </archive>
           </configuration>

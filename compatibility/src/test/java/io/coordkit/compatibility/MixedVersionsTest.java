@@ -4,49 +4,80 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.coordkit.Coordkit;
-import io.coordkit.CoordkitConfig;
+import io.coordkit.internal.ModuleVersions;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.Patiently;
+import io.coordkit.txn.Codec;
+import io.coordkit.txn.ParticipantType;
+import io.coordkit.txn.tcc.TccSteps;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Map;
+import java.util.Set;
+import org.h2.jdbcx.JdbcConnectionPool;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** An application's build has kept one module of an earlier release. */
+/** An application's build has kept some modules of an earlier release. */
 @Tag("compatibility")
 class MixedVersionsTest {
+    private static final Set<String> KEPT = Set.of("sql-client", "txn-core", "txn-tcc");
+    private static final String COMMITTED = "Committed[";
+
+    @TempDir
+    private Path folder;
 
     static final class Application {
         private Application() {}
 
-        public static void main(String[] arguments) {
-            Coordkit.open(CoordkitConfig.fromMap(Map.of("coordkit.tcc.log", "jdbc:h2:mem:log;WRITE_DELAY=0")))
-                    .close();
+        public static void main(String[] arguments) throws InterruptedException {
+            ParticipantType<String, Void> stock = ParticipantType.of("stock", Codec.text());
+            try (Coordkit kit = Coordkit.on(JdbcConnectionPool.create("jdbc:h2:mem:shop;WRITE_DELAY=0", "", ""))
+                    .participant(
+                            stock,
+                            TccSteps.of((step, name) -> null, (step, name, none) -> {}, (step, name, none) -> {}))
+                    .open()) {
+                System.out.println(kit.tcc().begin("order-1").run(tx -> tx.call(stock, "book")));
+            }
         }
     }
 
-    @Test
-    void theStart_namesTheJars(@TempDir Path folder) throws Exception {
-        String version = Coordkit.class.getPackage().getImplementationVersion();
-        assumeTrue(
-                Coordkit.class
-                        .getProtectionDomain()
-                        .getCodeSource()
-                        .getLocation()
-                        .getPath()
-                        .endsWith(".jar"),
-                "The modules are not packaged as jars");
-        Path output = folder.resolve("output");
+    @BeforeAll
+    static void needsJars() {
+        assumeTrue(ModuleVersions.release().isPresent(), "The modules are not packaged as jars");
+    }
 
+    @ParameterizedTest
+    @ValueSource(strings = {Released.THIRD, Released.FIFTH})
+    void jarsThatDoNotLink_failTheStartupWithTheirNames(String release) throws Exception {
+        assertThat(run(release))
+                .contains("ConfigurationException", "cannot work together", current())
+                .containsPattern("Release [^:]*: sql-client.jar, txn-core.jar, txn-tcc.jar\\.")
+                .doesNotContain(COMMITTED, "NoClassDefFoundError");
+    }
+
+    @Test
+    void jarsThatLink_workWithOneWarning() throws Exception {
+        assertThat(run(Released.SIXTH))
+                .containsOnlyOnce("come from different releases")
+                .contains(current(), "): sql-client.jar, txn-core.jar, txn-tcc.jar.", COMMITTED);
+    }
+
+    private static String current() {
+        String version = Coordkit.class.getPackage().getImplementationVersion();
+        return "Release " + (Released.ALL.size() + 1) + " (" + version + "): coord-api-" + version + ".jar";
+    }
+
+    private String run(String release) throws Exception {
+        Path output = folder.resolve("output");
         try (ChildJvm application =
-                ChildJvm.startOn(Released.classPath(Released.THIRD, "txn-tcc"::equals), Application.class, output)) {
+                ChildJvm.startOn(Released.classPath(release, KEPT::contains), Application.class, output)) {
             Patiently.await("the end of the application", Duration.ofMinutes(2), () -> !application.isAlive());
         }
-
-        assertThat(Files.readString(output))
-                .contains("An earlier release: txn-tcc.jar.", "Version " + version + ": coord-api-" + version + ".jar");
+        return Files.readString(output);
     }
 }

@@ -44,8 +44,7 @@ final class Released {
 
     private static final Path HOME = Path.of("released").toAbsolutePath();
     private static final Set<String> TEST_CODE = Set.of("compatibility", "product-tests");
-    private static final Pattern MODULE =
-            Pattern.compile(".*[/\\\\]([a-z0-9-]+)[/\\\\]target[/\\\\][^/\\\\]+");
+    private static final Pattern MODULE = Pattern.compile(".*[/\\\\]([a-z0-9-]+)[/\\\\]target[/\\\\][^/\\\\]+");
     private static final Pattern INSTALLED =
             Pattern.compile(".*[/\\\\]io[/\\\\]coordkit[/\\\\]([a-z0-9-]+)[/\\\\][^/\\\\]+[/\\\\][^/\\\\]+\\.jar");
 

@@ -1,14 +1,20 @@
 package io.coordkit.internal;
 
-import static org.assertj.core.api.Assertions.assertThatCode;
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.InstanceOfAssertFactories.STRING;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.CoordException;
+import io.coordkit.internal.classpath.VersionConflict;
 import java.io.IOException;
+import java.io.InputStream;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.jar.Attributes;
 import java.util.jar.JarEntry;
 import java.util.jar.JarOutputStream;
@@ -17,36 +23,82 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 class ModuleVersionsTest {
+    private static final String API = "io.coordkit";
+    private static final String TCC = "io.coordkit.txn.tcc";
+
+    private final List<String> warnings = new ArrayList<>();
+
     @TempDir
     Path folder;
 
     @Test
-    void jarsOfSeveralVersions_areRefusedWithTheirNames() throws IOException {
+    void jarsOfSeveralReleasesThatLink_causeOneWarningWithTheirNames() throws IOException {
         ModuleVersions modules = on(
-                jar("coord-api-2.jar", "io.coordkit", "2"),
-                jar("txn-tcc-1.jar", "io.coordkit.txn.tcc", "1"),
-                jar("txn-saga-2.jar", "io.coordkit.txn.saga", "2"),
-                jar("lock-sql.jar", "io.coordkit.lock.sql", ""));
+                jar(
+                        "coord-api.jar",
+                        API,
+                        "1.0",
+                        "7",
+                        ConfigurationException.class,
+                        CoordException.class,
+                        CoordException.Kind.class),
+                jar("txn-tcc.jar", TCC, "1.0", "", VersionConflict.class),
+                jar("txn-saga.jar", "io.coordkit.txn.saga", "1.0", "7"),
+                jar("txn-core.jar", "io.coordkit.txn.core", "1.0", "8"),
+                jar("lock-sql.jar", "io.coordkit.lock.sql", "", ""));
 
-        assertThatThrownBy(modules::refuseSeveralVersions)
-                .isInstanceOf(ConfigurationException.class)
-                .hasMessageContainingAll(
-                        "Version 1: txn-tcc-1.jar.",
-                        "Version 2: coord-api-2.jar, txn-saga-2.jar.",
-                        "An earlier release: lock-sql.jar.",
+        modules.check(warnings::add);
+        modules.check(warnings::add);
+
+        assertThat(warnings)
+                .singleElement(STRING)
+                .contains(
+                        "Release 3 or earlier: lock-sql.jar.",
+                        "Release 4, 5 or 6 (1.0): txn-tcc.jar.",
+                        "Release 7 (1.0): coord-api.jar, txn-saga.jar.",
+                        "Release 8 (1.0): txn-core.jar.",
                         "coord-bom");
     }
 
     @Test
-    void hiddenJarsAndThoseOfApplications_doNotCount() throws IOException {
+    void aClassThatThePackageOfAnotherReleaseLacks_failsEveryStartup() throws IOException {
         ModuleVersions modules = on(
-                jar("coord-api-2.jar", "io.coordkit", "2"),
-                jar("coord-api-1.jar", "io.coordkit", "1"),
-                jar("txn-tcc-2.jar", "io.coordkit.txn.tcc", "2"),
-                jar("shaded.jar", "com.example.shop", "7"),
-                jar("samples.jar", "io.coordkit.samples", "1"));
+                jar("coord-api.jar", API, "1.0", "7", CoordException.class, CoordException.Kind.class),
+                jar("txn-tcc.jar", TCC, "1.0", "", VersionConflict.class));
 
-        assertThatCode(modules::refuseSeveralVersions).doesNotThrowAnyException();
+        for (int startup = 0; startup < 2; startup++) {
+            assertThatThrownBy(() -> modules.check(warnings::add))
+                    .isInstanceOf(ConfigurationException.class)
+                    .hasMessageContainingAll(
+                            "Release 4, 5 or 6 (1.0): txn-tcc.jar.",
+                            "Release 7 (1.0): coord-api.jar.",
+                            "txn-tcc.jar needs the class io.coordkit.ConfigurationException, which coord-api.jar lacks.");
+        }
+    }
+
+    @Test
+    void aClassOfAModuleThatIsAbsent_provesNothing() throws IOException {
+        ModuleVersions modules =
+                on(jar("coord-api.jar", API, "1.0", "7"), jar("txn-tcc.jar", TCC, "1.0", "", VersionConflict.class));
+
+        modules.check(warnings::add);
+
+        assertThat(warnings).hasSize(1);
+    }
+
+    @Test
+    void hiddenJarsTheTestKitAndApplications_doNotCount() throws IOException {
+        ModuleVersions modules = on(
+                jar("coord-api-2.jar", API, "2", "7"),
+                jar("coord-api-1.jar", API, "1", ""),
+                jar("txn-tcc-2.jar", TCC, "2", "7"),
+                jar("coord-testkit.jar", "io.coordkit.testkit", "2", ""),
+                jar("shaded.jar", "com.example.shop", "7", ""),
+                jar("samples.jar", "io.coordkit.samples", "1", ""));
+
+        modules.check(warnings::add);
+
+        assertThat(warnings).isEmpty();
     }
 
     private static ModuleVersions on(URL... jars) throws IOException {
@@ -55,7 +107,8 @@ class ModuleVersionsTest {
         }
     }
 
-    private URL jar(String name, String module, String version) throws IOException {
+    private URL jar(String name, String module, String version, String release, Class<?>... classes)
+            throws IOException {
         Manifest manifest = new Manifest();
         Attributes said = manifest.getMainAttributes();
         said.put(Attributes.Name.MANIFEST_VERSION, "1.0");
@@ -63,9 +116,19 @@ class ModuleVersionsTest {
         if (!version.isEmpty()) {
             said.put(Attributes.Name.IMPLEMENTATION_VERSION, version);
         }
+        if (!release.isEmpty()) {
+            said.putValue("Coordkit-Release", release);
+        }
         Path file = folder.resolve(name);
         try (JarOutputStream jar = new JarOutputStream(Files.newOutputStream(file), manifest)) {
             jar.putNextEntry(new JarEntry("io/coordkit/"));
+            for (Class<?> type : classes) {
+                String entry = type.getName().replace('.', '/') + ".class";
+                jar.putNextEntry(new JarEntry(entry));
+                try (InputStream content = type.getResourceAsStream("/" + entry)) {
+                    content.transferTo(jar);
+                }
+            }
         }
         return file.toUri().toURL();
     }

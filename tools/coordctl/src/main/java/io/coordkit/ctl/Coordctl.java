@@ -2,6 +2,7 @@ package io.coordkit.ctl;
 
 import io.coordkit.config.internal.DurationParser;
 import io.coordkit.ctl.job.LostVariables;
+import io.coordkit.internal.ModuleVersions;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStream;
@@ -61,7 +62,7 @@ public final class Coordctl {
     @Mixin
     private final CommonOptions options = new CommonOptions();
 
-    @Option(names = "--version", order = 108, description = "Print the version.")
+    @Option(names = "--version", order = 108, description = "Print the version, and the number of the release.")
     private boolean version;
 
     private Coordctl() {}
@@ -140,7 +141,10 @@ public final class Coordctl {
         CommandLine last = commands.get(commands.size() - 1);
         if (version) {
             String number = Coordctl.class.getPackage().getImplementationVersion();
-            terminal.line("coordctl " + Objects.requireNonNullElse(number, "(unknown version)"));
+            terminal.line("coordctl " + Objects.requireNonNullElse(number, "(unknown version)")
+                    + ModuleVersions.release()
+                            .map(release -> " (release " + release + ")")
+                            .orElse(""));
             return ExitCode.DONE;
         }
         if (commands.stream().anyMatch(CommandLine::isUsageHelpRequested)) {

@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.nio.file.attribute.PosixFilePermission;
 import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -45,6 +46,18 @@ class ArchiveIT {
     private static CtlProcess start(String uri, String... arguments) throws IOException {
         Map<String, String> variables = Map.of("COORDCTL_URI", uri, "JAVA_HOME", System.getProperty("java.home"));
         return CtlProcess.start(List.of("sh", folder.resolve("link").toString()), folder, variables, arguments);
+    }
+
+    @Test
+    void version_namesTheNewestReleaseOfTheManual() throws IOException {
+        Matcher newest = Pattern.compile("(?m)^\\| (\\d+) \\|")
+                .matcher(Files.readString(Path.of("../../docs/production/upgrades.md")));
+        assertThat(newest.find()).isTrue();
+
+        try (CtlProcess run = start("memory:unused", "--version")) {
+            assertThat(run.awaitEnd().expect(ExitCode.DONE).out())
+                    .isEqualTo("coordctl %s (release %s)\n", System.getProperty("coordkit.version"), newest.group(1));
+        }
     }
 
     @ParameterizedTest
