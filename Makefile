@@ -5,10 +5,10 @@ RELEASED = $(shell awk '/^[a-z]/ { print $$1 "@released" }' compatibility/releas
 REPEATING = coord-spring-boot3-starter redis-lettuce lock-zookeeper id-store-zookeeper id-store-etcd examples/spring examples/kafka examples/quarkus
 TAGGED = $(shell grep -rlF 'Tag("platform")' */src/test */*/src/test | sed 's|/src/test/.*|@platform|' | sort -u)
 
-.PHONY: help demo compose-demo check lint test test-platforms compatibility maven conformance soak faults coverage mutations bench coordctl format settings docs docs-test javadoc release
+.PHONY: help demo compose-demo check lint test test-platforms compatibility maven conformance conformance-table soak faults coverage mutations bench coordctl format settings docs docs-test javadoc release
 
 help: ## show all targets
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-18s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-19s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
 # If there is no Maven and the wrapper cannot download one, root on Debian gets the system's package.
 maven:
@@ -42,8 +42,12 @@ test-platforms: ## repeat rules on further servers, clients and frameworks, on t
 	scripts/run-tests $(REPEATING) $(TAGGED) coord-memory@newest coord-spring-boot-starter@newest -Dtest.forks=1
 	scripts/test-oldest-clients
 
-conformance: ## run all contracts on servers in containers, and write the results of all rules to target/conformance.md; VERSIONS=oldest chooses the oldest servers; CONFORMANCE=--short leaves out repetitions
+conformance: maven ## run all contracts on servers in containers, or on local ones without Docker; BACKEND=lock-etcd checks one backend; VERSIONS=oldest chooses the oldest servers; CONFORMANCE=--short leaves out repetitions
 	scripts/conformance $(CONFORMANCE)
+
+conformance-table: ## write the table of docs/guides/conformance.md from the results of full runs with VERSIONS=newest and VERSIONS=oldest
+	$(MVN) -q -pl coord-testkit -am compile
+	java -cp coord-testkit/target/classes io.coordkit.testkit.ConformancePage
 
 # With the optimizing compiler, a module needs about three times the processor time. So fewer modules run at once.
 soak: ## run everything at full size and with new seeds, then make faults and make conformance; SOAK='id-segment -Dcoordkit.soak.ids=1000000' runs only one module

@@ -16,7 +16,7 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        versions: [newest, oldest]
+        versions: [newest, alternative, oldest]
     steps:
       - uses: actions/checkout@v5
         with:

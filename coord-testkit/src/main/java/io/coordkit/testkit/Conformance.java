@@ -13,10 +13,12 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.extension.AfterAllCallback;
 import org.junit.jupiter.api.extension.BeforeAllCallback;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.TestWatcher;
+import org.opentest4j.TestAbortedException;
 
 /**
  * A JUnit extension that records the result of each contract rule, for {@link ConformanceMatrix}. A contract is a test
@@ -26,7 +28,7 @@ import org.junit.jupiter.api.extension.TestWatcher;
  *
  * <p>Thread-safe.
  */
-public final class Conformance implements BeforeAllCallback, TestWatcher {
+public final class Conformance implements BeforeAllCallback, AfterAllCallback, TestWatcher {
     /** The system property that names the directory for the results. */
     public static final String PROPERTY = "coordkit.conformance";
 
@@ -98,6 +100,16 @@ public final class Conformance implements BeforeAllCallback, TestWatcher {
             note("class", contract(context.getRequiredTestClass()), backend(context.getRequiredTestClass()));
             note("server", "Java", Runtime.version().toString(), "this JVM");
         }
+    }
+
+    /** Records why a whole class was skipped, because JUnit then reports no result for its rules. */
+    @Override
+    public void afterAll(ExtensionContext context) {
+        Class<?> test = context.getRequiredTestClass();
+        context.getExecutionException()
+                .filter(cause ->
+                        cause instanceof TestAbortedException && !contract(test).isEmpty())
+                .ifPresent(cause -> note(SKIPPED, contract(test), backend(test), String.valueOf(cause.getMessage())));
     }
 
     @Override

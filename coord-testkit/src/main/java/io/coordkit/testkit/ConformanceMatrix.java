@@ -4,13 +4,18 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.function.Predicate;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -21,26 +26,44 @@ import org.jspecify.annotations.Nullable;
  * the document also counts as a fault if it has no result. Not thread-safe.
  */
 public final class ConformanceMatrix {
+    /** The system property with a regular expression for the reasons of skipped rules that are no fault. */
+    private static final String MAY_LACK = "coordkit.conformance.may-lack";
+
+    private static final String NOT_RUN = "not run";
+
     private final ContractDocument contract;
-    private final Set<String> servers = new TreeSet<>();
+    private final Predicate<String> isExcuse;
+    private final Set<Server> servers = new TreeSet<>(Comparator.comparing(Server::row));
+    /** Why rules could not run on this machine, by group and backend. */
+    private final Map<List<String>, String> excuses = new HashMap<>();
+
     private final Map<String, Map<String, Cell>> cells = new TreeMap<>();
     private final Map<String, Set<String>> backends = new TreeMap<>();
     private final List<String> faults = new ArrayList<>();
 
-    private ConformanceMatrix(ContractDocument contract) {
+    private ConformanceMatrix(ContractDocument contract, Predicate<String> isExcuse) {
         this.contract = contract;
+        this.isExcuse = isExcuse;
+    }
+
+    /** A server that the tests have used. The origin is its image or its program. */
+    record Server(String product, String version, String origin) {
+        private String row() {
+            return "| " + product + " | " + version + " | " + origin + " |";
+        }
     }
 
     /**
      * The result of one rule on one backend. If several tests check the rule, the worst of their results counts.
      *
-     * @param result one of the result constants in {@link Conformance}
+     * @param result one of the result constants in {@link Conformance}, or "not run"
      * @param reason why the test failed or was skipped, or which guarantee is missing
      */
-    private record Cell(String result, String reason) {
+    record Cell(String result, String reason) {
         private static final List<String> WORST_FIRST = List.of(
                 Conformance.FAILED,
                 Conformance.SKIPPED,
+                NOT_RUN,
                 Conformance.NOT_PROMISED,
                 Conformance.LATE,
                 Conformance.PASSED);
@@ -70,7 +93,12 @@ public final class ConformanceMatrix {
      * @param document the contract document
      */
     public static ConformanceMatrix read(Path directory, Path document) throws IOException {
-        ConformanceMatrix matrix = new ConformanceMatrix(ContractDocument.read(document));
+        return read(directory, document, reason -> false);
+    }
+
+    /** @param isExcuse accepts the reasons for which a skipped rule is no fault, and is reported as not run */
+    static ConformanceMatrix read(Path directory, Path document, Predicate<String> isExcuse) throws IOException {
+        ConformanceMatrix matrix = new ConformanceMatrix(ContractDocument.read(document), isExcuse);
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.sorted().toList()) {
                 Files.readAllLines(file).forEach(line -> matrix.add(line.split("\t", -1)));
@@ -82,16 +110,32 @@ public final class ConformanceMatrix {
 
     private void add(String... parts) {
         switch (parts[0]) {
-            case "server" -> servers.add("| " + parts[1] + " | " + parts[2] + " | " + parts[3] + " |");
+            case "server" -> servers.add(new Server(parts[1], parts[2], parts[3]));
             case "class" -> backendsOf(contract.group(parts[1])).add(parts[2]);
+            case Conformance.SKIPPED -> skipped(contract.group(parts[1]), parts[2], parts[3]);
             case "rule" -> {
                 String group = contract.group(parts[1]);
                 backendsOf(group).add(parts[2]);
-                cells.computeIfAbsent(group + "\t" + parts[3], key -> new TreeMap<>())
-                        .merge(parts[2], new Cell(parts[4], parts[5]), Cell::worse);
+                Cell cell = parts[4].equals(Conformance.SKIPPED)
+                        ? skipped(group, parts[2], parts[5])
+                        : new Cell(parts[4], parts[5]);
+                put(group, parts[3], parts[2], cell);
             }
             default -> throw new IllegalArgumentException("Not a line of Conformance: " + parts[0]);
         }
+    }
+
+    private Cell skipped(String group, String backend, String reason) {
+        if (!isExcuse.test(reason)) {
+            return new Cell(Conformance.SKIPPED, reason);
+        }
+        backendsOf(group).add(backend);
+        excuses.put(List.of(group, backend), reason);
+        return new Cell(NOT_RUN, reason);
+    }
+
+    private void put(String group, String rule, String backend, Cell cell) {
+        cells.computeIfAbsent(group + "\t" + rule, key -> new TreeMap<>()).merge(backend, cell, Cell::worse);
     }
 
     private Set<String> backendsOf(String group) {
@@ -99,7 +143,7 @@ public final class ConformanceMatrix {
     }
 
     private void findFaults() {
-        if (backends.isEmpty()) {
+        if (backends.isEmpty() || (!excuses.isEmpty() && count(Conformance.PASSED) == 0)) {
             faults.add("No contract has run");
         }
         for (String group : backends.keySet()) {
@@ -107,7 +151,12 @@ public final class ConformanceMatrix {
                 for (String backend : backendsOf(group)) {
                     Cell cell = row(group, rule).get(backend);
                     if (cell == null && contract.rules(group).contains(rule)) {
-                        faults.add(rule + " on " + backend + ": not run");
+                        String excuse = excuses.get(List.of(group, backend));
+                        if (excuse == null) {
+                            faults.add(rule + " on " + backend + ": not run");
+                        } else {
+                            put(group, rule, backend, new Cell(NOT_RUN, excuse));
+                        }
                     } else if (cell != null && cell.isFault()) {
                         faults.add(rule + " on " + backend + ": " + cell.result() + ": " + cell.reason());
                     }
@@ -162,10 +211,52 @@ public final class ConformanceMatrix {
         return List.copyOf(faults);
     }
 
+    /** The servers that the tests have used. */
+    List<Server> servers() {
+        return List.copyOf(servers);
+    }
+
+    /** The results of each backend, by group. The groups are in the order of the contract document. */
+    Map<String, Map<String, List<Cell>>> results() {
+        Map<String, Map<String, List<Cell>>> results = new LinkedHashMap<>();
+        for (String group : contract.groups()) {
+            for (String rule : rules(group)) {
+                row(group, rule)
+                        .forEach((backend, cell) -> results.computeIfAbsent(group, key -> new TreeMap<>())
+                                .computeIfAbsent(backend, key -> new ArrayList<>())
+                                .add(cell));
+            }
+        }
+        return results;
+    }
+
+    private Stream<Cell> cells(String result) {
+        return cells.values().stream()
+                .flatMap(row -> row.values().stream())
+                .filter(cell -> cell.result().equals(result));
+    }
+
+    /** The number of cells with this result. */
+    long count(String result) {
+        return cells(result).count();
+    }
+
+    /** One line for each reason why rules have not run, and one with the totals. */
+    List<String> totals() {
+        List<String> lines = new ArrayList<>();
+        cells(NOT_RUN)
+                .collect(Collectors.groupingBy(Cell::reason, TreeMap::new, Collectors.counting()))
+                .forEach((reason, count) -> lines.add("NOT RUN: " + count + " of the rules: " + reason));
+        lines.add("Rules: " + (count(Conformance.PASSED) + count(Conformance.LATE)) + " passed, "
+                + count(Conformance.NOT_PROMISED) + " not promised, " + count(NOT_RUN) + " not run. Faults: "
+                + faults.size());
+        return lines;
+    }
+
     /** The tested servers and the tables of results, in Markdown. */
     public String markdown() {
         List<String> lines = new ArrayList<>(List.of("| Server | Version | From |", "|---|---|---|"));
-        lines.addAll(servers);
+        servers.forEach(server -> lines.add(server.row()));
         for (String group : contract.groups()) {
             if (backends.containsKey(group)) {
                 lines.addAll(List.of("", "### " + group, ""));
@@ -189,19 +280,25 @@ public final class ConformanceMatrix {
     }
 
     /**
-     * Writes the tables to a file and prints them. The exit status is 1 if there are faults.
+     * Writes the tables to a file and prints them. The exit status is 1 if there are faults. The system property
+     * {@code coordkit.conformance.may-lack} can hold a regular expression. A rule that was skipped for a reason that
+     * contains a match is no fault, and is reported as not run.
      *
      * @param args the directory with the results, the contract document, and the file to write. After a run of all
      *     tests, there is a fourth argument: the document with the earlier table
      */
     public static void main(String[] args) throws IOException {
-        ConformanceMatrix matrix = read(Path.of(args[0]), Path.of(args[1]));
+        String mayLack = System.getProperty(MAY_LACK, "");
+        Predicate<String> isExcuse =
+                mayLack.isEmpty() ? reason -> false : Pattern.compile(mayLack).asPredicate();
+        ConformanceMatrix matrix = read(Path.of(args[0]), Path.of(args[1]), isExcuse);
         if (args.length > 3) {
             matrix.expectColumnsOf(Path.of(args[3]));
         }
         Files.writeString(Path.of(args[2]), matrix.markdown());
         System.out.println(matrix.markdown());
         matrix.faults().forEach(fault -> System.out.println("NOT CONFORMING: " + fault));
+        matrix.totals().forEach(System.out::println);
         System.exit(matrix.faults().isEmpty() ? 0 : 1);
     }
 }

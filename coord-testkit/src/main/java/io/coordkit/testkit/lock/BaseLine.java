@@ -79,6 +79,8 @@ public final class BaseLine implements BeforeAllCallback, BeforeEachCallback, Af
     private final Count threads = new Count("threads", this::liveThreads, false);
     private final Duration longestWait;
     private boolean storeBegun;
+    /** Stays false if all tests are skipped, for example because the server is missing. L38 then has no result. */
+    private boolean hasTested;
 
     private BaseLine(Duration longestWait) {
         this.longestWait = longestWait;
@@ -140,6 +142,7 @@ public final class BaseLine implements BeforeAllCallback, BeforeEachCallback, Af
     @Override
     public void beforeAll(ExtensionContext context) {
         storeBegun = false; // a subclass inherits this object, and may have a store of its own
+        hasTested = false;
         begin();
     }
 
@@ -157,6 +160,7 @@ public final class BaseLine implements BeforeAllCallback, BeforeEachCallback, Af
             store.forEach(Count::begin);
             storeBegun = true;
         }
+        hasTested = true;
     }
 
     @Override
@@ -181,7 +185,9 @@ public final class BaseLine implements BeforeAllCallback, BeforeEachCallback, Af
         try {
             requireStoreBack();
             requireThreadsBack();
-            Conformance.checked(context.getRequiredTestClass(), "L38", true);
+            if (hasTested) {
+                Conformance.checked(context.getRequiredTestClass(), "L38", true);
+            }
         } catch (AssertionError e) {
             Conformance.checked(context.getRequiredTestClass(), "L38", false);
             throw e;
