@@ -210,6 +210,9 @@ public interface ApplicationFramework {
         /** Makes the sessions without a transaction return their connections to the pool. */
         default void returnIdleConnections() {}
 
+        /** Reports that the own writes have committed, so {@link #close} keeps their changes to the caller's entities. */
+        default void markCommitted() {}
+
         /** Reports that the call has passed its time limit, so {@link #close} must not wait for the database. */
         default void markOverdue() {}
 

@@ -178,6 +178,10 @@ class CallerEntitiesTest {
         ORPHAN,
         DELETE,
         MERGED_COPY,
+        CHANGED_COPY,
+        CHANGED_COPY_AND_BULK,
+        NEW_CHILD_OF_COPY,
+        DELETED_CHILD_OF_COPY,
         ONE_TO_ONE,
         ONE_TO_ONE_OF_COPY,
         BULK_AND_CLEAR,
@@ -199,6 +203,26 @@ class CallerEntitiesTest {
                 order.line("tea").pieces = 5;
                 order.add("pot");
                 entities.merge(order);
+            }
+            case CHANGED_COPY -> {
+                order.state = "paid";
+                order.tags.add("gift");
+                order.line("tea").pieces = 5;
+            }
+            case CHANGED_COPY_AND_BULK -> {
+                write(Write.CHANGED_COPY);
+                entities.flush();
+                entities.createQuery("DELETE FROM invoice WHERE id < 0").executeUpdate();
+                entities.clear();
+            }
+            case NEW_CHILD_OF_COPY -> {
+                order.state = "paid";
+                entities.persist(order.add("pot"));
+            }
+            case DELETED_CHILD_OF_COPY -> {
+                Order.Line tea = order.line("tea");
+                order.lines.remove(tea);
+                entities.remove(entities.getReference(Order.Line.class, tea.id));
             }
             case ONE_TO_ONE -> find().bill();
             case ONE_TO_ONE_OF_COPY -> {
@@ -258,22 +282,91 @@ class CallerEntitiesTest {
                     .run(tx -> "order", (connection, value) -> {
                         assertThat(Thread.currentThread()).isNotEqualTo(caller);
                         pay();
+                        order.line("tea").pieces = 5;
                     })
                     .orElseThrow();
         }
 
-        assertThat(storedAfterReceipt()).startsWith("paid sent");
+        assertThat(storedAfterReceipt()).isEqualTo("paid sent [web] [cup1, tea6]");
     }
 
     @Test
-    void copyThatOwnWritesOnlyChange_isResetWithAWarning() {
+    void changeAfterTheMerge_staysForTheRequestToSave() {
         ownWrites(() -> {
-            order.tags.add("gift");
-            order.line("tea").pieces = 5;
+            order.add("pot");
+            entities.merge(order);
+            order.state = "paid";
         });
 
-        assertThat(storedAfterReceipt()).isEqualTo("new sent [web] [cup1, tea1]");
-        assertThat(warnings.texts()).singleElement().asString().contains("have not stored them");
+        assertThat(storedAfterReceipt()).isEqualTo("paid sent [web] [cup1, pot1, tea1]");
+    }
+
+    @Test
+    void propertyThatOwnWritesStore_winsOverTheirChangeOfTheCopy() {
+        ownWrites(() -> {
+            order.state = "paying";
+            pay();
+        });
+
+        assertThat(storedAfterReceipt()).startsWith("paid sent");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void copyThatWasChangedBefore_andIsMerged_isStoredOnce(boolean isLoaded) {
+        if (isLoaded) {
+            order.line("tea").pieces = 5;
+        } else {
+            request.clear();
+            order = find();
+        }
+        order.add("pot");
+
+        ownWrites(() -> entities.merge(order));
+
+        assertThat(storedAfterReceipt()).isEqualTo("new sent [web] [cup1, pot1, tea" + (isLoaded ? "6]" : "1]"));
+        assertThat(warnings.texts()).isEmpty();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void abort_discardsOnlyWhatOwnWritesChanged(boolean isLoaded) {
+        if (!isLoaded) {
+            request.clear();
+            order = find();
+        }
+        order.state = "seen";
+
+        assertThat(catchThrowable(() -> ownWrites(() -> {
+                    write(Write.MERGED_COPY);
+                    throw new IllegalStateException("no paper");
+                })))
+                .hasStackTraceContaining("no paper");
+
+        assertThat(storedAfterReceipt()).isEqualTo("seen sent [web] [cup1, tea1]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void rowThatARestrictionNowHides_staysAttached_withTheWrittenState(boolean changesTags) {
+        request.clear();
+        order = find();
+        Hibernate.initialize(order.tags);
+
+        ownWrites(() -> {
+            find().state = "cancelled";
+            if (changesTags) {
+                find().tags.clear();
+            }
+        });
+
+        assertThat(order).hasToString("cancelled none " + (changesTags ? "[]" : "[web]") + " [cup0, tea0]");
+        transactional(() -> order.receipt = "sent");
+        assertThat(new JdbcTemplate(pool)
+                        .queryForObject(
+                                "SELECT state || ' ' || receipt FROM orders WHERE id = ?", String.class, order.id))
+                .isEqualTo("cancelled sent");
+        assertThat(warnings.texts()).isEmpty();
     }
 
     @ParameterizedTest

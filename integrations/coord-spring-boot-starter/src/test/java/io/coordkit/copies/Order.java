@@ -18,11 +18,13 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import org.hibernate.annotations.JdbcTypeCode;
+import org.hibernate.annotations.SQLRestriction;
 import org.hibernate.type.SqlTypes;
 import org.jspecify.annotations.Nullable;
 
 /** Has no version, so an outdated copy overwrites its row. An outdated line fails instead. */
 @Entity(name = "orders")
+@SQLRestriction("state <> 'cancelled'")
 class Order {
     @Id
     @GeneratedValue

@@ -57,6 +57,9 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
         WorkGate.requireNotExpired();
         try {
             runner.framework.run(runner.client.source(), this);
+            if (caller != null && !attempts.isEmpty() && local().end().isCommitted()) {
+                caller.markCommitted();
+            }
             return result;
         } finally {
             attempts.descendingIterator()

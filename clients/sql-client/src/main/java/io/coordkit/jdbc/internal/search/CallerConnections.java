@@ -80,6 +80,10 @@ public final class CallerConnections {
                         pool.isEmpty() ? call : () -> pool.get().turns().run(caller::returnIdleConnections, call));
     }
 
+    public void markCommitted() {
+        caller.markCommitted();
+    }
+
     public boolean isOverdue() {
         return deadline.hasPassed();
     }

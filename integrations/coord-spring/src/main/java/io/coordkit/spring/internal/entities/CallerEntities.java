@@ -2,8 +2,6 @@ package io.coordkit.spring.internal.entities;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
@@ -12,16 +10,16 @@ import org.hibernate.engine.spi.EntityKey;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.orm.jpa.EntityManagerHolder;
 
 /**
  * The entities that a caller has loaded before its own writes, as a request with open-in-view has. Own writes use another
- * session. If they mark an order as paid, the caller's next flush would write the old state back. If they change the
- * caller's copy and then fail, that flush would store the change. So both kinds of copies are read again afterwards.
+ * session. If they mark an order as paid, the caller's next flush would write the old state back. If they merge the
+ * caller's copy, that flush would insert its new children again. So such copies are read again after a commit, and all
+ * other changes stay for the caller to save. Without a commit, the own writes' changes to the copies are discarded.
  *
  * <p>Needs Hibernate and {@code spring-orm}. Not thread-safe.
  *
- * <p>A copy with unsaved changes of the caller stays as it is. A {@code Set} of embeddables without {@code equals}
+ * <p>A copy that the caller had changed before is read again only if it was merged. A {@code Set} of embeddables without {@code equals}
  * always counts as changed.
  */
 public final class CallerEntities {
@@ -30,28 +28,23 @@ public final class CallerEntities {
     private final SessionImplementor session;
     private final EntityWrites writes;
 
-    /** The entities with changes of the caller, which a refresh would discard. */
-    private final Set<Object> kept = identitySet();
+    /** The entities with changes of the caller, which only a merge has stored. */
+    private final Set<Object> kept = EntityCopy.identitySet();
+
+    /** Each gives one of these entities its state from before the own writes. */
+    private final List<Runnable> undo = new ArrayList<>();
 
     private CallerEntities(SessionImplementor session) {
         this.session = session;
         if (!session.isTransactionInProgress()) {
-            keepChanged();
+            keepChanged().forEach(this::remember);
         }
         this.writes = new EntityWrites(session.getFactory());
     }
 
     /** Begins to watch the sessions among these resources of the current thread. Each needs a call of {@link #update}. */
     public static List<CallerEntities> watch(Collection<Object> resources) {
-        List<CallerEntities> all = new ArrayList<>();
-        for (Object resource : resources) {
-            if (resource instanceof EntityManagerHolder holder
-                    && holder.getEntityManager().isOpen()
-                    && holder.getEntityManager().getDelegate() instanceof SessionImplementor session) {
-                all.add(new CallerEntities(session));
-            }
-        }
-        return all;
+        return ViewSessions.among(resources).stream().map(CallerEntities::new).toList();
     }
 
     /** Also notes the writes of the current thread, until the result is run. Any thread may call this. */
@@ -64,35 +57,41 @@ public final class CallerEntities {
         return !session.isTransactionInProgress() && session.getStatistics().getEntityCount() > 0;
     }
 
-    private void keepChanged() {
-        EntityCopy.allOf(session).stream().filter(CallerEntities::mayBeChanged).forEach(copy -> kept.add(copy.entity));
+    private List<EntityCopy> keepChanged() {
+        List<EntityCopy> changed = EntityCopy.allOf(session).stream()
+                .filter(EntityCopy::mayBeChanged)
+                .toList();
+        changed.forEach(copy -> kept.add(copy.entity));
+        return changed;
     }
 
-    /** The comparison calls the application's getters and converters. */
-    private static boolean mayBeChanged(EntityCopy copy) {
+    private void remember(EntityCopy copy) {
         try {
-            return copy.isChanged();
-        } catch (RuntimeException e) {
-            log.debug("An entity of {} could not be compared with its loaded state", copy.typeName(), e);
-            return true;
+            undo.add(copy.remember());
+        } catch (RuntimeException e) { // of the application's getters and converters
+            log.debug("The state of an entity of {} could not be copied", copy.typeName(), e);
         }
     }
 
     /**
      * Call this after the own writes, whatever their outcome is. A failure is only logged.
      *
+     * @param isCommitted false after an abort, and if the outcome is unknown
      * @param mayRead false to detach the outdated entities, without a wait for the database
      */
-    public void update(boolean mayRead) {
+    public void update(boolean isCommitted, boolean mayRead) {
         writes.close();
         boolean wasConnected =
                 session.getJdbcCoordinator().getLogicalConnection().isPhysicallyConnected();
-        Set<Object> pending = identitySet();
+        Set<Object> pending = EntityCopy.identitySet();
         try {
-            List<EntityCopy> outdated = findOutdated();
+            List<EntityCopy> outdated = findOutdated(isCommitted);
             outdated.forEach(copy -> pending.add(copy.entity));
             if (mayRead) {
-                refresh(outdated, pending, writes::mayIncludeCollectionsOf);
+                if (!isCommitted) {
+                    undo.forEach(Runnable::run);
+                }
+                refresh(outdated, pending, isCommitted, writes::includesCollectionsOf);
                 session.afterOperation(true);
             }
             if (!wasConnected) { // the caller may now wait for confirms that need this connection
@@ -111,35 +110,42 @@ public final class CallerEntities {
         }
     }
 
-    private List<EntityCopy> findOutdated() {
+    private List<EntityCopy> findOutdated(boolean isCommitted) {
         boolean isInTransaction = session.isTransactionInProgress();
         if (isInTransaction) { // that transaction commits all changes, and an abort rolls it back
             keepChanged();
         }
         List<EntityCopy> outdated = new ArrayList<>();
         Set<String> unrefreshed = new TreeSet<>();
-        Set<String> unstored = new TreeSet<>();
+        Set<String> discarded = new TreeSet<>();
         for (EntityCopy copy : EntityCopy.allOf(session)) {
             boolean isWritten = writes.mayInclude(copy.key());
-            if (kept.contains(copy.entity)) {
+            if (isCommitted && writes.hasMerged(copy.entity) && (isWritten || copy.mayBeChanged())) {
+                kept.remove(copy.entity);
+                outdated.add(copy);
+            } else if (kept.contains(copy.entity)) {
                 if (isWritten || !isInTransaction) {
                     unrefreshed.add(copy.typeName());
                 }
             } else if (isWritten) {
                 outdated.add(copy);
-            } else if (!isInTransaction && mayBeChanged(copy)) {
-                outdated.add(copy);
-                unstored.add(copy.typeName());
+            } else if (!isInTransaction && copy.mayBeChanged()) {
+                if (!isCommitted) {
+                    discarded.add(copy.typeName());
+                }
+                if (!isCommitted || copy.refersToInserted(writes)) {
+                    outdated.add(copy);
+                }
             }
         }
         warn(
                 unrefreshed,
                 "The caller of own writes has entities of {} with unsaved changes, so they are not refreshed. Saving"
-                        + " them can undo the own writes. Save them before run, or load and change them in the own writes");
+                        + " them can undo the own writes. Save them before run, or in the own writes");
         warn(
-                unstored,
-                "Own writes have changed the caller's entities of {}, but have not stored them. They are read again,"
-                        + " so unsaved changes are lost. Load the entities inside the own writes");
+                discarded,
+                "Own writes have changed the caller's entities of {}, but are not known to have committed. These"
+                        + " changes are discarded. To commit them with the decision, save the entities in the own writes");
         return outdated;
     }
 
@@ -150,24 +156,21 @@ public final class CallerEntities {
     }
 
     /** Also refreshes the entities that refer to a deleted one, because their cascade would try to insert it again. */
-    private void refresh(List<EntityCopy> outdated, Set<Object> pending, Predicate<EntityKey> withCollections) {
-        Set<Object> deleted = identitySet();
+    private void refresh(
+            List<EntityCopy> outdated, Set<Object> pending, boolean isCommitted, Predicate<EntityKey> withCollections) {
+        Set<Object> deleted = EntityCopy.identitySet();
         for (EntityCopy copy : outdated) {
-            if (!copy.refresh(withCollections.test(copy.key()))) {
+            if (!copy.refresh(writes, isCommitted, withCollections.test(copy.key()))) {
                 deleted.add(copy.entity);
             }
             pending.remove(copy.entity);
         }
         if (!deleted.isEmpty()) {
             List<EntityCopy> referring = EntityCopy.allOf(session).stream()
-                    .filter(copy -> !kept.contains(copy.entity) && copy.refersTo(deleted))
+                    .filter(copy -> !kept.contains(copy.entity) && copy.refersTo(deleted::contains))
                     .toList();
             referring.forEach(copy -> pending.add(copy.entity));
-            refresh(referring, pending, any -> true);
+            refresh(referring, pending, isCommitted, any -> true);
         }
-    }
-
-    private static Set<Object> identitySet() {
-        return Collections.newSetFromMap(new IdentityHashMap<>());
     }
 }

@@ -2,7 +2,9 @@ package io.coordkit.spring.internal.entities;
 
 import io.coordkit.internal.logging.Throttle;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
@@ -15,6 +17,9 @@ import org.hibernate.event.spi.AbstractCollectionEvent;
 import org.hibernate.event.spi.EventSource;
 import org.hibernate.event.spi.EventType;
 import org.hibernate.event.spi.FlushEntityEvent;
+import org.hibernate.event.spi.MergeContext;
+import org.hibernate.event.spi.MergeEvent;
+import org.hibernate.event.spi.MergeEventListener;
 import org.hibernate.event.spi.RefreshContext;
 import org.hibernate.event.spi.RefreshEvent;
 import org.hibernate.event.spi.RefreshEventListener;
@@ -22,7 +27,7 @@ import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Records which entities the current thread writes, in any session of one factory. Hibernate does not know the rows of
+ * Records which entities the current thread writes or merges, in any session of one factory. Hibernate does not know the rows of
  * a bulk update. But code that needs its result refreshes the entity or clears the session, so these calls count as
  * writes too. Thread-safe, but the creating thread closes it.
  */
@@ -31,6 +36,9 @@ final class EntityWrites implements AutoCloseable {
     private final @Nullable EntityWrites outer;
     private final Set<EntityKey> keys = ConcurrentHashMap.newKeySet();
     private final Set<EntityKey> withCollections = ConcurrentHashMap.newKeySet();
+    private final Map<EntityKey, Object[]> lastStates = new ConcurrentHashMap<>();
+    private final Set<Object> merged = Collections.synchronizedSet(EntityCopy.identitySet());
+    private final Set<Object> inserted = Collections.synchronizedSet(EntityCopy.identitySet());
     private volatile boolean hasCleared;
 
     EntityWrites(SessionFactoryImplementor factory) {
@@ -46,11 +54,29 @@ final class EntityWrites implements AutoCloseable {
     }
 
     boolean mayInclude(EntityKey key) {
-        return keys.contains(key) || mayIncludeCollectionsOf(key);
+        return hasCleared || keys.contains(key) || includesCollectionsOf(key);
     }
 
-    boolean mayIncludeCollectionsOf(EntityKey key) {
-        return hasCleared || withCollections.contains(key);
+    boolean includesCollectionsOf(EntityKey key) {
+        return withCollections.contains(key);
+    }
+
+    boolean hasCleared() {
+        return hasCleared;
+    }
+
+    /** Whether this very object was passed to {@code merge}, directly or by a cascade. */
+    boolean hasMerged(Object entity) {
+        return merged.contains(entity);
+    }
+
+    boolean hasInserted(Object entity) {
+        return inserted.contains(entity);
+    }
+
+    /** The property values of the last update; null if there was none, or if the entity was deleted afterwards. */
+    Object @Nullable [] lastState(EntityKey key) {
+        return lastStates.get(key);
     }
 
     /** Limits the warnings about this factory's entities. */
@@ -65,7 +91,7 @@ final class EntityWrites implements AutoCloseable {
     }
 
     /** Hibernate has listeners only for a whole factory. This one is added at its first use, and stays. Thread-safe. */
-    private static final class Listener implements RefreshEventListener {
+    private static final class Listener implements RefreshEventListener, MergeEventListener {
         @SuppressWarnings("ThreadLocalUsage") // each factory has its own entities
         private final ThreadLocal<@Nullable EntityWrites> current = new ThreadLocal<>();
 
@@ -84,8 +110,15 @@ final class EntityWrites implements AutoCloseable {
 
         private Listener addTo(EventListenerRegistry registry) {
             registry.appendListeners(EventType.REFRESH, this);
-            registry.appendListeners(EventType.PRE_UPDATE, event -> beforeWrite(event.getId(), event.getPersister()));
-            registry.appendListeners(EventType.PRE_DELETE, event -> beforeWrite(event.getId(), event.getPersister()));
+            registry.appendListeners(EventType.MERGE, this);
+            registry.appendListeners(EventType.PRE_INSERT, event -> {
+                record(writes -> writes.inserted.add(event.getEntity()));
+                return false;
+            });
+            registry.appendListeners(
+                    EventType.PRE_UPDATE, event -> beforeWrite(event.getId(), event.getPersister(), event.getState()));
+            registry.appendListeners(
+                    EventType.PRE_DELETE, event -> beforeWrite(event.getId(), event.getPersister(), null));
             registry.appendListeners(EventType.PRE_COLLECTION_UPDATE, this::addOwner);
             registry.appendListeners(EventType.PRE_COLLECTION_REMOVE, this::addOwner);
             registry.appendListeners(EventType.PRE_COLLECTION_RECREATE, this::addOwner);
@@ -100,8 +133,12 @@ final class EntityWrites implements AutoCloseable {
         }
 
         /** Returns false, which lets the write happen. */
-        private boolean beforeWrite(Object id, EntityPersister type) {
-            record(writes -> writes.keys.add(new EntityKey(id, type)));
+        private boolean beforeWrite(Object id, EntityPersister type, Object @Nullable [] state) {
+            record(writes -> {
+                EntityKey key = new EntityKey(id, type);
+                writes.keys.add(key);
+                writes.lastStates.compute(key, (same, earlier) -> state);
+            });
             return false;
         }
 
@@ -129,6 +166,18 @@ final class EntityWrites implements AutoCloseable {
         @Override
         public void onRefresh(RefreshEvent event, RefreshContext cascade) {
             onRefresh(event);
+        }
+
+        @Override
+        public void onMerge(MergeEvent event) {
+            if (Hibernate.isInitialized(event.getOriginal())) {
+                record(writes -> writes.merged.add(Hibernate.unproxy(event.getOriginal())));
+            }
+        }
+
+        @Override
+        public void onMerge(MergeEvent event, MergeContext cascade) {
+            onMerge(event);
         }
 
         /** @param session null for a stateless session */

@@ -25,19 +25,24 @@ final class PropertyChanges {
             return false;
         }
         EntityPersister persister = entry.getPersister();
-        Type[] types = persister.getPropertyTypes();
         Object[] current = persister.getValues(entity);
-        int[] dirty = persister.findDirty(current, loaded, entity, session);
-        for (int i : dirty == null ? new int[0] : dirty) {
-            if (!(types[i] instanceof BasicType<?> basic && areStoredAlike(basic, loaded[i], current[i]))) {
-                return true;
-            }
+        if (between(session, entity, persister, loaded, current).findAny().isPresent()) {
+            return true;
         }
         // A flush does not update the loaded state of a one-to-one. So only the session knows what is still unsaved.
         return changedOneToOnes(entity, entry)
                 .anyMatch(i -> current[i] != null
                         ? !session.contains(current[i])
                         : persister.getPropertyCascadeStyles()[i].hasOrphanDelete() && session.contains(loaded[i]));
+    }
+
+    /** Returns the indexes of the properties that an update from one state to the other would store. */
+    static IntStream between(
+            SessionImplementor session, Object entity, EntityPersister persister, Object[] before, Object[] after) {
+        Type[] types = persister.getPropertyTypes();
+        int[] dirty = persister.findDirty(after, before, entity, session);
+        return IntStream.of(dirty == null ? new int[0] : dirty)
+                .filter(i -> !(types[i] instanceof BasicType<?> basic && areStoredAlike(basic, before[i], after[i])));
     }
 
     /** Returns the indexes of the one-to-ones without a column that no longer have their loaded object. */

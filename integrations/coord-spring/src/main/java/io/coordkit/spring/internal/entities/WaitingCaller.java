@@ -1,5 +1,6 @@
 package io.coordkit.spring.internal.entities;
 
+import io.coordkit.txn.spi.TxnRecord;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
@@ -10,13 +11,14 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 public final class WaitingCaller {
     private WaitingCaller() {}
 
-    /** Passes the own writes to {@code otherThread}, which runs them and waits for a limited time. */
+    /** Passes the own writes to {@code otherThread}, which runs them and waits a limited time for the log's record. */
     public static <T> T await(Supplier<T> ownWrites, Function<Supplier<T>, T> otherThread) {
         List<CallerEntities> sessions = CallerEntities.watch(
                 TransactionSynchronizationManager.getResourceMap().values());
         AtomicBoolean hasEnded = new AtomicBoolean();
+        AtomicBoolean isCommitted = new AtomicBoolean();
         try {
-            return otherThread.apply(() -> {
+            T answer = otherThread.apply(() -> {
                 List<Runnable> stops =
                         sessions.stream().map(CallerEntities::watchThisThread).toList();
                 try {
@@ -26,8 +28,11 @@ public final class WaitingCaller {
                     hasEnded.set(true);
                 }
             });
+            isCommitted.set(
+                    answer instanceof TxnRecord entry && entry.decision().isCommit());
+            return answer;
         } finally {
-            sessions.forEach(each -> each.update(hasEnded.get()));
+            sessions.forEach(each -> each.update(isCommitted.get(), hasEnded.get()));
         }
     }
 }

@@ -89,6 +89,7 @@ final class OuterTransactions implements AutoCloseable {
             throw e;
         }
         return new ApplicationFramework.Suspension() {
+            private boolean isCommitted;
             private boolean isOverdue;
 
             /** Without a manager of JDBC or JPA, JTA or another library may have a transaction on the data source. */
@@ -127,6 +128,11 @@ final class OuterTransactions implements AutoCloseable {
             }
 
             @Override
+            public void markCommitted() {
+                isCommitted = true;
+            }
+
+            @Override
             public void markOverdue() {
                 isOverdue = true;
             }
@@ -137,7 +143,7 @@ final class OuterTransactions implements AutoCloseable {
                     outer.close();
                 } finally {
                     for (CallerEntities each : entities) {
-                        each.update(!isOverdue);
+                        each.update(isCommitted, !isOverdue);
                     }
                 }
             }
