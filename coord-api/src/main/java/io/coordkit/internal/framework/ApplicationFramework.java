@@ -178,6 +178,12 @@ public interface ApplicationFramework {
         /** Prevents the commit, also if the application's code catches this refusal. */
         void refuse(RuntimeException refusal);
 
+        /**
+         * Counts the statements that may have changed rows, from the first call of this method on. A rollback to a
+         * savepoint lowers the count.
+         */
+        int countWrites();
+
         /** Whether this data source now leads to the transaction's database too. Borrows a connection. */
         boolean sharesDatabaseWith(DataSource other) throws SQLException;
 

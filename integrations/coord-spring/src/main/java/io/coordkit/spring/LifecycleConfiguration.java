@@ -7,6 +7,7 @@ import io.coordkit.spring.internal.ApplicationWork;
 import io.coordkit.spring.internal.HookBean;
 import io.coordkit.spring.internal.transaction.ApplicationManagers;
 import io.coordkit.spring.internal.transaction.ManagerListeners;
+import io.coordkit.spring.internal.transaction.RetriedMethods;
 import io.coordkit.txn.TxnService;
 import io.coordkit.txn.spi.BranchEndpoint;
 import org.springframework.beans.factory.BeanFactory;
@@ -96,6 +97,12 @@ class LifecycleConfiguration {
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
         static ManagerListeners coordkitManagerListeners() {
             return new ManagerListeners();
+        }
+
+        @Bean
+        @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+        static RetriedMethods coordkitRetriedMethods(ConfigurableListableBeanFactory beans) {
+            return new RetriedMethods(beans);
         }
     }
 }

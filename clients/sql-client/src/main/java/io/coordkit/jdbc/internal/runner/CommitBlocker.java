@@ -42,6 +42,7 @@ public final class CommitBlocker {
 
     private volatile boolean allowsImplicitCommits;
     private volatile boolean mayHaveCommitted;
+    private volatile boolean countsWrites;
     private volatile StatementCheck beforeStatement = sql -> {};
 
     /** Throws if a statement of the application must not run. */
@@ -79,6 +80,19 @@ public final class CommitBlocker {
     /** Whether a statement has run that was allowed to commit. */
     boolean mayHaveCommitted() {
         return mayHaveCommitted;
+    }
+
+    /** Counting begins with the first call, because it parses each statement. */
+    int countWrites() {
+        countsWrites = true;
+        return failedCalls.writes();
+    }
+
+    /** Call this before a statement runs or joins a batch. A procedure counts as a write. */
+    void countIfWrite(String sql, boolean isWatched) throws SQLException {
+        if (countsWrites && (isWatched || TransactionRules.writes(sql, own().dialect()))) {
+            failedCalls.addWrite();
+        }
     }
 
     private SQLTransactionRollbackException rollbackOnly(Throwable cause) {

@@ -11,7 +11,8 @@ import java.util.regex.Pattern;
 
 /**
  * The calls of Coordkit that have failed in one transaction. Their writes may be done in part. So each prevents the commit,
- * until the transaction returns to a savepoint from before that call. Thread-safe; no method blocks.
+ * until the transaction returns to a savepoint from before that call. Also counts the writes that no such return has
+ * undone. Thread-safe; no method blocks.
  */
 final class FailedCalls {
     private static final Pattern SAVEPOINT = Pattern.compile(
@@ -24,7 +25,11 @@ final class FailedCalls {
     /** The failures, by the number of the last savepoint before their call. */
     private final NavigableMap<Integer, Throwable> failures = new TreeMap<>();
 
+    /** The numbers of writes, by the number of the last savepoint before them. */
+    private final NavigableMap<Integer, Integer> writesAfter = new TreeMap<>();
+
     private int lastSavepoint;
+    private int writes;
 
     /** Read this before a call, for {@link #add}. */
     synchronized int lastSavepoint() {
@@ -39,12 +44,25 @@ final class FailedCalls {
         return Optional.ofNullable(failures.firstEntry()).map(Map.Entry::getValue);
     }
 
+    synchronized void addWrite() {
+        writesAfter.merge(lastSavepoint, 1, Integer::sum);
+        writes++;
+    }
+
+    synchronized int writes() {
+        return writes;
+    }
+
     synchronized void savepointSet(Object savepoint) {
         savepoints.put(savepoint, ++lastSavepoint);
     }
 
     synchronized void returnedTo(Object savepoint) {
-        failures.tailMap(savepoints.getOrDefault(savepoint, Integer.MAX_VALUE)).clear();
+        int number = savepoints.getOrDefault(savepoint, Integer.MAX_VALUE);
+        failures.tailMap(number).clear();
+        Map<Integer, Integer> undone = writesAfter.tailMap(number);
+        writes -= undone.values().stream().mapToInt(Integer::intValue).sum();
+        undone.clear();
     }
 
     /** Call this after each statement, which may set a savepoint or return to one. */

@@ -260,6 +260,11 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     }
 
     @Override
+    public int countWrites() {
+        return local().blocker().countWrites();
+    }
+
+    @Override
     public void refuse(RuntimeException refusal) {
         local().refuse(refusal);
     }

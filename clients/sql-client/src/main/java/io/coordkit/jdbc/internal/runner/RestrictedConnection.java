@@ -297,8 +297,11 @@ public final class RestrictedConnection {
                 queryTimeout = Duration.ofSeconds((Integer) Objects.requireNonNull(arguments)[0]);
             }
             boolean runs = method.getName().startsWith("execute");
-            Object answer = runs && watched ? keeper.watched(() -> call(method, arguments)) : call(method, arguments);
             String executed = sql == null ? prepared : sql;
+            if (executed != null && (runs || method.getName().equals("addBatch"))) {
+                keeper.countIfWrite(executed, watched);
+            }
+            Object answer = runs && watched ? keeper.watched(() -> call(method, arguments)) : call(method, arguments);
             if (runs && executed != null) {
                 keeper.failedCalls.executed(executed);
             }

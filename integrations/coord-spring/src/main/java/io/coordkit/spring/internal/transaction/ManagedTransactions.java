@@ -200,6 +200,7 @@ public final class ManagedTransactions {
                         }
                         outer.refuseUse(duringWork, transaction);
                         OtherDataSource.watchAll(duringWork, transaction);
+                        RetriedMethods.watch(duringWork, transaction);
                     }));
             return true;
         } catch (RuntimeException reported) {

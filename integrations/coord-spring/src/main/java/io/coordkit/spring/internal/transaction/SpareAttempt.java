@@ -36,6 +36,7 @@ final class SpareAttempt {
                     bound.replace(DataSourceKeys.of(ofPart), shared);
                     sessionKeys.forEach(key -> bound.beforeUse(key, attempt::giveUp));
                     OtherDataSource.watchAll(bound, transaction);
+                    RetriedMethods.watch(bound, transaction);
                     attempt.work(transaction);
                 }
                 transaction.beforeCommit();

@@ -58,6 +58,7 @@ final class ThreadBoundConnection extends ConnectionHolder {
                             .forEach(manager -> refuseSecondPool(manager, transaction, bound));
                 }
                 OtherDataSource.watchAll(bound, transaction);
+                RetriedMethods.watch(bound, transaction);
                 transaction.runAndCommit();
             }
         });
