@@ -52,7 +52,9 @@ public final class BudgetPermit implements AutoCloseable {
     public <T> T run(Supplier<T> call) {
         Nesting inner = new Nesting(depth + 1);
         try {
-            return asCurrent(() -> inner.call(call));
+            T result = asCurrent(() -> inner.call(call));
+            share.isTrusted = true;
+            return result;
         } finally {
             inner.end();
             close();
@@ -127,6 +129,15 @@ public final class BudgetPermit implements AutoCloseable {
         BudgetPermit permit = CURRENT.get();
         if (permit != null) {
             permit.awaitsSaga = waits;
+            permit.share.nests = true;
+        }
+    }
+
+    /** Notes that this thread's call makes a {@link Nesting nested} call. */
+    public static void nests() {
+        BudgetPermit permit = CURRENT.get();
+        if (permit != null) {
+            permit.share.nests = true;
         }
     }
 

@@ -1,7 +1,7 @@
 package io.coordkit.internal.budget;
 
 /**
- * One kind of work in one {@link ConnectionBudget}, whose lock guards all fields.
+ * One kind of work in one {@link ConnectionBudget}, whose lock guards all fields that are not volatile.
  *
  * <p>A step always holds a connection. A destination is <i>opaque</i>: it may borrow one unseen, or only call a mail
  * server. Its calls count, until the pool has shown for about a second that they hold no connections.
@@ -20,18 +20,30 @@ public final class BudgetShare {
     /** Orders the kinds by when they last got a permit. */
     long lastTurn;
 
+    /** Whether one of its calls has ever run a transaction or waited for a saga, and so needed a second connection. */
+    volatile boolean nests;
+
+    /** Whether {@link #nests} is taken to be right: after the first call, or from the start. */
+    volatile boolean isTrusted;
+
     private int samplesOutside;
 
-    private BudgetShare(boolean isOpaque) {
+    private BudgetShare(boolean isOpaque, boolean isTrusted) {
         this.isOpaque = isOpaque;
+        this.isTrusted = isTrusted;
     }
 
     public static BudgetShare forSteps() {
-        return new BudgetShare(false);
+        return new BudgetShare(false, false);
+    }
+
+    /** For the branches of transactions. These are trusted from the start, because a wait would abort transactions. */
+    public static BudgetShare forBranches() {
+        return new BudgetShare(false, true);
     }
 
     public static BudgetShare forDeliveries() {
-        return new BudgetShare(true);
+        return new BudgetShare(true, false);
     }
 
     boolean callsOutside() {

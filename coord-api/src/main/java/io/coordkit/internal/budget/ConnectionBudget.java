@@ -165,6 +165,7 @@ public final class ConnectionBudget {
         }
         return used < limits.most()
                 || mayPassStalled(permit)
+                || (used == 1 && mayTakeLastConnection(permit))
                 || (used == 1 && running.stream().anyMatch(each -> each.awaitsSaga));
     }
 
@@ -175,6 +176,21 @@ public final class ConnectionBudget {
                 && pool != null
                 && pool.hasSpareForSteps()
                 && running.stream().allMatch(each -> !each.isHolding || (each.isStalled(now) && !each.isBeyondLimit));
+    }
+
+    /**
+     * With a single permit, one slow step would stop everything. So another kind may take the connection that is left for
+     * nested calls, if neither kind makes such calls.
+     */
+    private boolean mayTakeLastConnection(BudgetPermit permit) {
+        long now = System.nanoTime();
+        return pool != null
+                && pool.size() - pool.kept() > 1
+                && permit.share.isTrusted
+                && !permit.share.nests
+                && running.stream()
+                        .filter(each -> each.isHolding || !each.share.callsOutside())
+                        .allMatch(each -> each.isStalled(now) && !each.share.nests);
     }
 
     private void sample(PoolLoad load) {

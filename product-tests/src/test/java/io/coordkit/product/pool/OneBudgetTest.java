@@ -170,6 +170,50 @@ class OneBudgetTest {
     }
 
     @Test
+    void stalledStepWithTheOnlyPermit_letsOrdersCommit() throws Exception {
+        try (PooledShop shop = new PooledShop(2);
+                Coordkit kit =
+                        withParticipants(Coordkit.on(shop.pool)).saga(PICK).open();
+                Connection job = shop.lockStock()) {
+            start(kit, PICK, 1);
+            Patiently.await("the step waits for the row", MAX_WAIT, () -> shop.waitingForRow() == 1);
+
+            for (int i = 0; i < 3; i++) {
+                order(kit, WALLET);
+            }
+
+            assertThat(shop.notes()).isEqualTo(3);
+            assertThat(shop.waitingForRow()).isEqualTo(1);
+            job.rollback();
+        }
+    }
+
+    /** The order would wait for the step's row on the last connection, which the step needs for its second transaction. */
+    @Test
+    void stalledStepThatRunsTransactions_keepsTheLastConnection() throws Exception {
+        try (PooledShop shop = new PooledShop(2)) {
+            CoordkitSetup setup = withParticipants(Coordkit.on(shop.pool));
+            CountDownLatch hasRow = new CountDownLatch(1);
+            Saga<String> pay = saga("pay", connection -> {
+                order(setup.kit(), WALLET);
+                execute(connection, TAKE);
+                hasRow.countDown();
+                Thread.sleep(FairShares.STALL.plusMillis(300).toMillis());
+                order(setup.kit(), WALLET);
+            });
+            try (Coordkit kit = setup.saga(pay).open()) {
+                start(kit, pay, 1);
+                hasRow.await();
+
+                order(kit, STOCK);
+
+                assertThat(shop.notes()).isEqualTo(2);
+                assertThat(shop.number("SELECT n FROM stock")).isEqualTo(-2);
+            }
+        }
+    }
+
+    @Test
     void stepWithTheOnlyPermit_canWaitForAnotherSaga() throws Exception {
         try (PooledShop shop = new PooledShop(2)) {
             CoordkitSetup setup = Coordkit.on(shop.pool);

@@ -142,6 +142,27 @@ class ConnectionBudgetTest {
         assertThat(takeAll(wallet, 2)).hasSize(1);
     }
 
+    @ParameterizedTest
+    @CsvSource({"2, STATEMENTS", "3, RENEWALS"})
+    void lastConnection_goesToOneCallOfAKindThatMakesNoNestedCalls(int size, String uses) throws InterruptedException {
+        open(size, uses);
+        BudgetShare nesting = BudgetShare.forBranches();
+        takeAll(wallet, 0).get(0).run(() -> true);
+        takeAll(nesting, 0).get(0).run(() -> {
+            BudgetPermit.nests();
+            return true;
+        });
+        assertThat(takeAll(stock, 0)).hasSize(1);
+        Thread.sleep(FairShares.STALL.toMillis());
+
+        assertThat(takeAll(nesting, 0)).isEmpty();
+        List<BudgetPermit> passing = takeAll(wallet, 0);
+        assertThat(passing).hasSize(1);
+        assertThat(takeAll(BudgetShare.forBranches(), 0)).isEmpty();
+        passing.get(0).close();
+        assertThat(takeAll(BudgetShare.forBranches(), 0)).hasSize(1);
+    }
+
     @Test
     void whileAllStepsAreStalled_oneOfAnotherKindRunsOnTheSpareConnection() throws InterruptedException {
         open(5, "USER_CODE");

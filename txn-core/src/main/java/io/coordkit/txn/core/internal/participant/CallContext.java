@@ -1,6 +1,7 @@
 package io.coordkit.txn.core.internal.participant;
 
 import io.coordkit.internal.admission.CallLimit;
+import io.coordkit.internal.budget.BudgetPermit;
 import io.coordkit.internal.budget.Nesting;
 import io.coordkit.internal.logging.LogContext;
 import java.time.Duration;
@@ -22,6 +23,7 @@ public record CallContext(LogContext trace, Nesting nesting, Duration limit) {
 
     /** As {@link #here(String)}, for a trace that was read earlier. */
     public static CallContext here(LogContext trace) {
+        BudgetPermit.nests();
         return new CallContext(trace, Nesting.current(), Duration.ZERO);
     }
 

@@ -203,7 +203,9 @@ public final class ParticipantWorkers {
         }
 
         private Optional<BudgetPermit> awaitPermit() {
-            BudgetShare share = shares.computeIfAbsent(List.of(call.kind(), depth), any -> BudgetShare.forSteps());
+            BudgetShare share = shares.computeIfAbsent(
+                    List.of(call.kind(), depth),
+                    any -> call.call() instanceof BranchCall ? BudgetShare.forBranches() : BudgetShare.forSteps());
             return budget.get().take(share, depth, this::mayWait);
         }
 
