@@ -46,6 +46,15 @@ public interface Dialect {
                 .contains(connection.getMetaData().getDatabaseProductName().toLowerCase(Locale.ROOT));
     }
 
+    /** The syntax of any database. One that is not supported gets that of PostgreSQL, which is close to standard SQL. */
+    static SqlSyntax syntaxOf(Connection connection) throws SQLException {
+        try {
+            return of(connection).syntax();
+        } catch (ConfigurationException unsupported) {
+            return PostgreSqlDialect.INSTANCE.syntax();
+        }
+    }
+
     static Stream<Dialect> all() {
         return Stream.of(DatabaseKind.values()).map(Dialect::of);
     }
@@ -226,6 +235,9 @@ public interface Dialect {
     String deleteSomeWithoutKey(String table, String condition);
 
     // Statements of the application inside Coordkit's transactions
+
+    /** Whether a qualified name can reach a table in another database of the server. */
+    boolean hasDatabasesAsSchemas();
 
     /** The syntax with the database's default settings. */
     SqlSyntax syntax();

@@ -282,6 +282,11 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
+    public boolean hasDatabasesAsSchemas() {
+        return false;
+    }
+
+    @Override
     public SqlSyntax syntax() {
         return SYNTAX;
     }

@@ -514,6 +514,11 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
+    public boolean hasDatabasesAsSchemas() {
+        return true;
+    }
+
+    @Override
     public SqlSyntax syntax() {
         return SYNTAX;
     }

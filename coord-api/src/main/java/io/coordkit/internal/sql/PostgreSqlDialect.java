@@ -376,6 +376,11 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
+    public boolean hasDatabasesAsSchemas() {
+        return false;
+    }
+
+    @Override
     public SqlSyntax syntax() {
         return SYNTAX;
     }

@@ -7,17 +7,23 @@ import com.baomidou.dynamic.datasource.DynamicRoutingDataSource;
 import com.baomidou.dynamic.datasource.annotation.DSTransactional;
 import com.baomidou.dynamic.datasource.aop.DynamicDataSourceAnnotationAdvisor;
 import com.baomidou.dynamic.datasource.aop.DynamicLocalTransactionInterceptor;
+import com.baomidou.dynamic.datasource.toolkit.DynamicDataSourceContextHolder;
 import io.coordkit.lock.LockClient;
 import io.coordkit.sagas.SmallApplication;
 import io.coordkit.spring.Locked;
+import io.coordkit.spring.Warnings;
 import java.util.List;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.autoproxy.DefaultAdvisorAutoProxyCreator;
+import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** A lock cannot be kept until the end of a caller's {@code @DSTransactional}. */
 class LockedInWrapperTransactionTest {
@@ -39,39 +45,97 @@ class LockedInWrapperTransactionTest {
         }
     }
 
-    @Test
-    void statement_isRefusedOnlyIfTheLockWouldEndBeforeItsCommit() throws InterruptedException {
-        DynamicRoutingDataSource router = new DynamicRoutingDataSource(List.of());
-        router.addDataSource(
-                "master", new DriverManagerDataSource("jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1"));
-        JdbcTemplate jdbc = new JdbcTemplate(router);
-        jdbc.execute("CREATE TABLE sale (id INT)");
-        try (var context = SmallApplication.with(Stock.class, "coordkit.locks.uri=memory:" + UUID.randomUUID())) {
-            context.registerBean(DataSource.class, () -> router);
-            context.registerBean(
-                    DefaultAdvisorAutoProxyCreator.class,
-                    bean -> bean.getPropertyValues()
-                            .add("proxyTargetClass", true)
-                            .add("order", 0));
-            context.registerBean(
-                    Advisor.class,
-                    () -> new DynamicDataSourceAnnotationAdvisor(
-                            new DynamicLocalTransactionInterceptor(true), DSTransactional.class));
-            context.refresh();
-            Stock stock = context.getBean(Stock.class);
-            Runnable sell = () -> jdbc.update("INSERT INTO sale VALUES (1)");
+    private final DynamicRoutingDataSource router = new DynamicRoutingDataSource(List.of());
+    private final JdbcTemplate jdbc = new JdbcTemplate(router);
+    private final TransactionTemplate spring = new TransactionTemplate(new JdbcTransactionManager(router));
+    private final AnnotationConfigApplicationContext context =
+            SmallApplication.with(Stock.class, "coordkit.locks.uri=memory:" + UUID.randomUUID());
+    private final Runnable sell = () -> jdbc.update("INSERT INTO sale VALUES (?)", 1);
+    private final Runnable count = () -> jdbc.queryForList("SELECT id FROM sale WHERE 'for update' <> ''");
 
-            assertThatThrownBy(() -> stock.transactional(() -> stock.locked(sell)))
-                    .hasMessageContainingAll("Stock.locked", "released before the commit");
-            stock.both(() -> stock.locked(sell));
+    private Stock start() {
+        String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
+        router.addDataSource("master", new DriverManagerDataSource(url));
+        router.addDataSource("second", new DriverManagerDataSource(url));
+        jdbc.execute("CREATE TABLE sale (id INT)");
+        context.registerBean(DataSource.class, () -> router);
+        context.registerBean(
+                DefaultAdvisorAutoProxyCreator.class,
+                bean -> bean.getPropertyValues().add("proxyTargetClass", true).add("order", 0));
+        context.registerBean(
+                Advisor.class,
+                () -> new DynamicDataSourceAnnotationAdvisor(
+                        new DynamicLocalTransactionInterceptor(true), DSTransactional.class));
+        context.refresh();
+        return context.getBean(Stock.class);
+    }
+
+    @AfterEach
+    void close() {
+        context.close();
+    }
+
+    @Test
+    void write_isRefusedOnlyIfTheLockWouldEndBeforeItsCommit() throws InterruptedException {
+        Stock stock = start();
+
+        assertThatThrownBy(() -> stock.transactional(() -> stock.locked(sell)))
+                .hasMessageContainingAll("Stock.locked", "released before the commit");
+        stock.both(() -> stock.locked(sell));
+        stock.transactional(() -> {
+            stock.locked(() -> {});
+            sell.run();
+        });
+
+        assertThat(jdbc.queryForList("SELECT id FROM sale")).hasSize(2);
+        assertThat(context.getBean(LockClient.class).mutex("stock").tryAcquire())
+                .isPresent();
+    }
+
+    @Test
+    void read_worksAndWarnsOnce_andTheCallerMayWriteAroundIt() {
+        Stock stock = start();
+        try (Warnings warnings = new Warnings("io.coordkit.spring.internal.transaction.LockedInDsTransaction")) {
             stock.transactional(() -> {
-                stock.locked(() -> {});
+                stock.locked(count);
+                sell.run();
+                stock.locked(() -> spring.executeWithoutResult(status -> count.run()));
                 sell.run();
             });
 
             assertThat(jdbc.queryForList("SELECT id FROM sale")).hasSize(2);
-            assertThat(context.getBean(LockClient.class).mutex("stock").tryAcquire())
-                    .isPresent();
+            assertThat(warnings.texts()).singleElement().asString().contains("Stock.locked", "only reads");
         }
+    }
+
+    @Test
+    void writeOrLockingReadAfterARead_isRefused_onEachRouteAndInSpringsTransactions() {
+        Stock stock = start();
+        Runnable routed = () -> {
+            DynamicDataSourceContextHolder.push("second");
+            try {
+                sell.run();
+            } finally {
+                DynamicDataSourceContextHolder.poll();
+            }
+        };
+        List<Runnable> wrong = List.of(
+                sell,
+                routed,
+                () -> jdbc.queryForList("SELECT id FROM sale FOR UPDATE"),
+                () -> spring.executeWithoutResult(status -> sell.run()));
+
+        for (Runnable next : wrong) {
+            assertThatThrownBy(() -> stock.transactional(() -> {
+                        sell.run();
+                        stock.locked(() -> {
+                            count.run();
+                            next.run();
+                        });
+                    }))
+                    .hasMessageContaining("cannot write or lock rows");
+        }
+
+        assertThat(jdbc.queryForList("SELECT id FROM sale")).isEmpty();
     }
 }

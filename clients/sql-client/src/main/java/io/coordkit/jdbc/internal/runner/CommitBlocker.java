@@ -2,7 +2,9 @@ package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.internal.sql.SqlText;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.WatchedConnection;
 import io.coordkit.jdbc.internal.runner.TransactionRules.Effect;
 import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.internal.FailureText;
@@ -43,13 +45,7 @@ public final class CommitBlocker {
     private volatile boolean allowsImplicitCommits;
     private volatile boolean mayHaveCommitted;
     private volatile boolean countsWrites;
-    private volatile StatementCheck beforeStatement = sql -> {};
-
-    /** Throws if a statement of the application must not run. */
-    @FunctionalInterface
-    interface StatementCheck {
-        void run(String sql) throws SQLException;
-    }
+    private volatile WatchedConnection.Check beforeStatement = sql -> {};
 
     /** Records that the next statement may commit the transaction. */
     @FunctionalInterface
@@ -68,7 +64,7 @@ public final class CommitBlocker {
         return gid;
     }
 
-    void beforeStatement(StatementCheck check) {
+    void beforeStatement(WatchedConnection.Check check) {
         beforeStatement = check;
     }
 
@@ -90,7 +86,8 @@ public final class CommitBlocker {
 
     /** Call this before a statement runs or joins a batch. A procedure counts as a write. */
     void countIfWrite(String sql, boolean isWatched) throws SQLException {
-        if (countsWrites && (isWatched || TransactionRules.writes(sql, own().dialect()))) {
+        if (countsWrites
+                && (isWatched || SqlText.read(sql, own().dialect().syntax()).writes())) {
             failedCalls.addWrite();
         }
     }

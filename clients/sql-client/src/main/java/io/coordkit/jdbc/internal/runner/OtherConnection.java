@@ -1,13 +1,11 @@
 package io.coordkit.jdbc.internal.runner;
 
+import io.coordkit.internal.sql.SqlText;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.WatchedConnection;
 import io.coordkit.jdbc.internal.SameDatabase;
-import java.lang.reflect.InvocationTargetException;
-import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A connection that the application's code uses beside its transaction. If both are in one database, its writes only
@@ -28,30 +26,13 @@ final class OtherConnection {
     }
 
     static Connection watched(Statements own, Connection other, Runnable beforeWrite) {
-        return (Connection) new OtherConnection(own, other, beforeWrite).watched(Connection.class, other);
+        return WatchedConnection.of(other, new OtherConnection(own, other, beforeWrite)::check);
     }
 
-    private Object watched(Class<?> type, Object target) {
-        return Proxy.newProxyInstance(
-                OtherConnection.class.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
-                    if (method.getName().equals("equals")) {
-                        return proxy == arguments[0];
-                    }
-                    check(RestrictedConnection.sql(method, arguments));
-                    try {
-                        Object result = method.invoke(target, arguments);
-                        return method.getReturnType() == Statement.class ? watched(Statement.class, result) : result;
-                    } catch (InvocationTargetException e) {
-                        throw e.getTargetException();
-                    }
-                });
-    }
-
-    private void check(@Nullable String sql) throws SQLException {
+    private void check(String sql) throws SQLException {
         // A transaction-aware data source returns the transaction's own connection.
-        if (sql != null
-                && !isElsewhere
-                && TransactionRules.writes(sql, own.dialect())
+        if (!isElsewhere
+                && SqlText.read(sql, own.dialect().syntax()).writes()
                 && LocalTransaction.of(other).isEmpty()) {
             isElsewhere = !SameDatabase.isSharedBy(own, other);
             if (!isElsewhere) {

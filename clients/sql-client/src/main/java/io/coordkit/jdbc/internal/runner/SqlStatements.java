@@ -1,6 +1,7 @@
 package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.SqlText;
 import io.coordkit.sql.DatabaseKind;
 import java.util.List;
 

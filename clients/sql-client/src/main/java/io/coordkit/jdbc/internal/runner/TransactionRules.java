@@ -1,6 +1,7 @@
 package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.SqlText;
 import java.util.regex.Pattern;
 
 /**
@@ -19,9 +20,6 @@ final class TransactionRules {
     private static final Pattern EXPLICIT_END =
             Pattern.compile("(ABORT|COMMIT|END|PREPARE|ROLLBACK|SET\\b.*\\bAUTOCOMMIT|XA)\\b");
 
-    private static final Pattern WRITE = Pattern.compile(
-            "(INSERT|UPDATE|DELETE|MERGE|REPLACE|TRUNCATE)\\b|WITH\\b.*[()] ?(INSERT INTO|UPDATE|DELETE|MERGE INTO)\\b");
-
     /** What a statement does to its transaction. */
     enum Effect {
         NONE,
@@ -34,12 +32,6 @@ final class TransactionRules {
     /** Whether the text is a single statement that never ends its transaction, on any database. This check is fast. */
     static boolean isPlain(String sql) {
         return HARMLESS.matcher(sql).lookingAt() && sql.indexOf(';') < 0;
-    }
-
-    /** Whether the text has a statement that changes rows. What a procedure or a function does is unknown. */
-    static boolean writes(String sql, Dialect dialect) {
-        return SqlText.read(sql, dialect.syntax()).statements().stream()
-                .anyMatch(statement -> WRITE.matcher(statement).lookingAt());
     }
 
     /** Whether a statement that ends its transaction has no other purpose. */

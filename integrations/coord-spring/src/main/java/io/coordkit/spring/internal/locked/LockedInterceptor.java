@@ -5,7 +5,7 @@ import io.coordkit.lock.LockClient;
 import io.coordkit.lock.internal.AwaitedRelease;
 import io.coordkit.spring.Locked;
 import io.coordkit.spring.internal.transaction.CallerTransaction;
-import io.coordkit.spring.internal.transaction.DynamicDataSources;
+import io.coordkit.spring.internal.transaction.LockedInDsTransaction;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.util.Optional;
@@ -25,6 +25,7 @@ final class LockedInterceptor implements MethodInterceptor {
     private final Function<Method, LockedMethod> methods;
     private final BeanFactory beans;
     private final ThreadHolds holds;
+    private final LockedInDsTransaction dsTransactions;
     private final LockRequests requests;
     private final LockedFutures futures;
 
@@ -33,6 +34,7 @@ final class LockedInterceptor implements MethodInterceptor {
         this.methods = methods;
         this.beans = beans;
         this.holds = holds;
+        this.dsTransactions = new LockedInDsTransaction(beans);
         this.requests = new LockRequests(locks, holds);
         this.futures = new LockedFutures(requests, holds, beans.getBeanProvider(TaskDecorator.class));
     }
@@ -57,7 +59,7 @@ final class LockedInterceptor implements MethodInterceptor {
 
     private @Nullable Object runPlain(LockedCall call) throws Exception {
         boolean endsWithMethod = ThreadHolds.HAS_TRANSACTIONS && !CallerTransaction.isOpen() && !holds.has(call.name());
-        return endsWithMethod ? DynamicDataSources.runLocked(call.method(), beans, () -> run(call)) : run(call);
+        return endsWithMethod ? dsTransactions.run(call.method(), () -> run(call)) : run(call);
     }
 
     private @Nullable Object run(LockedCall call) throws Exception {

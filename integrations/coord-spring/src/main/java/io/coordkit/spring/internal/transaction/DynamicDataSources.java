@@ -1,14 +1,22 @@
 package io.coordkit.spring.internal.transaction;
 
-import io.coordkit.ConfigurationException;
 import io.coordkit.internal.sql.DriverTypes;
+import java.lang.reflect.Field;
 import java.lang.reflect.Method;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.AbstractMap;
+import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.Callable;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Consumer;
+import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.BeanWrapper;
+import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -22,7 +30,22 @@ public final class DynamicDataSources {
     /** Null without the library. */
     private static final @Nullable Method TRANSACTION_ID = findTransactionId();
 
+    /** A thread's connections, by transaction and route. Null without version 4 of the library. */
+    private static final @Nullable Field CONNECTIONS = findConnections();
+
     private DynamicDataSources() {}
+
+    private static @Nullable Field findConnections() {
+        try {
+            Class<?> factory =
+                    ClassUtils.forName(LIBRARY + "tx.ConnectionFactory", DynamicDataSources.class.getClassLoader());
+            factory.getMethod("getConnection", String.class, String.class);
+            Field field = factory.getDeclaredField("CONNECTION_HOLDER");
+            return field.trySetAccessible() ? field : null;
+        } catch (ReflectiveOperationException | LinkageError e) {
+            return null;
+        }
+    }
 
     private static @Nullable Method findTransactionId() {
         String type = LIBRARY + "tx.TransactionContext";
@@ -42,31 +65,47 @@ public final class DynamicDataSources {
     }
 
     /**
-     * Runs work whose lock is released at its end. Inside {@code @DSTransactional}, that is before the commit, so the work
-     * may not use that transaction. The library's callbacks cannot release the lock: it skips them if its commit fails.
+     * Wraps the present and future connections of one of this thread's transactions, until {@code bound} closes. The
+     * library has no listener for them. Only here can the statements of JPA and of Spring's managers be seen too.
+     *
+     * @return false if this version of the library keeps its connections in another way
      */
-    public static @Nullable Object runLocked(Object method, BeanFactory beans, Callable<@Nullable Object> work)
-            throws Exception {
-        Object transaction = transactionId();
-        if (transaction == null) {
-            return work.call();
+    @SuppressWarnings("unchecked")
+    static boolean wrapConnections(Object transaction, BoundResources bound, UnaryOperator<Connection> wrapper) {
+        Field field = CONNECTIONS;
+        if (field == null) {
+            return false;
         }
-        Runnable check = () -> {
-            if (transaction.equals(transactionId())) {
-                throw new ConfigurationException(method + " cannot use the database inside @DSTransactional, because"
-                        + " its lock would be released before the commit. Put @Locked on the method that begins the"
-                        + " transaction");
-            }
+        Consumer<Object> wrap = proxy -> {
+            BeanWrapper bean = PropertyAccessorFactory.forBeanPropertyAccess(proxy);
+            Connection original = (Connection) Objects.requireNonNull(bean.getPropertyValue("connection"));
+            bean.setPropertyValue("connection", wrapper.apply(original));
+            bound.atClose(() -> bean.setPropertyValue("connection", original));
         };
-        try (BoundResources bound = new BoundResources()) {
-            beans.getBeanProvider(DataSource.class).stream()
-                    .filter(source -> router(source).isPresent())
-                    .forEach(source -> bound.beforeUseIfUnbound(DataSourceKeys.of(source), check));
-            return work.call();
-        }
+        Map<Object, Map<String, Object>> all = ((ThreadLocal<Map<Object, Map<String, Object>>>)
+                        Objects.requireNonNull(ReflectionUtils.getField(field, null)))
+                .get();
+        Map<String, Object> byRoute = all.getOrDefault(transaction, new ConcurrentHashMap<>());
+        byRoute.values().forEach(wrap);
+        all.put(transaction, new AbstractMap<>() {
+            @Override
+            public Set<Entry<String, Object>> entrySet() {
+                return byRoute.entrySet();
+            }
+
+            @Override
+            public @Nullable Object put(String route, Object proxy) {
+                Object before = byRoute.put(route, proxy);
+                wrap.accept(proxy);
+                return before;
+            }
+        });
+        bound.atClose(() -> all.replace(transaction, byRoute));
+        return true;
     }
 
-    private static @Nullable Object transactionId() {
+    /** Null outside of {@code @DSTransactional}. */
+    static @Nullable Object transactionId() {
         return TRANSACTION_ID == null ? null : ReflectionUtils.invokeMethod(TRANSACTION_ID, null);
     }
 }

@@ -1,6 +1,5 @@
-package io.coordkit.jdbc.internal.runner;
+package io.coordkit.internal.sql;
 
-import io.coordkit.internal.sql.SqlSyntax;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -11,8 +10,12 @@ import java.util.regex.Pattern;
  * Simplifies an SQL text, so that the kind of each statement can be recognised. The result is in upper case, with
  * single spaces and without comments. A quoted part becomes {@code ''}, or {@code 'WORD'} if it is a single word.
  */
-final class SqlText {
+public final class SqlText {
     private static final Pattern QUOTED_WORD = Pattern.compile("['\"`](\\w++)['\"`]");
+    private static final Pattern WRITE = Pattern.compile(
+            "(INSERT|UPDATE|DELETE|MERGE|REPLACE|TRUNCATE)\\b|WITH\\b.*[()] ?(INSERT INTO|UPDATE|DELETE|MERGE INTO)\\b");
+    private static final Pattern LOCK =
+            Pattern.compile("^LOCK\\b|\\b(FOR (NO KEY )?UPDATE|FOR (KEY )?SHARE|LOCK IN SHARE MODE)\\b");
 
     private final String sql;
     private final SqlSyntax syntax;
@@ -30,7 +33,7 @@ final class SqlText {
         this.token = syntax.word().matcher(sql);
     }
 
-    static SqlText read(String sql, SqlSyntax syntax) {
+    public static SqlText read(String sql, SqlSyntax syntax) {
         SqlText text = new SqlText(sql, syntax);
         while (text.position < sql.length()) {
             text.readToken();
@@ -39,13 +42,23 @@ final class SqlText {
         return text;
     }
 
-    List<String> statements() {
+    public List<String> statements() {
         return statements;
     }
 
     /** Whether the statements depend on the server's version. They were read as if the server ran all such comments. */
-    boolean hasCodeComment() {
+    public boolean hasCodeComment() {
         return hasCodeComment;
+    }
+
+    /** Whether a statement changes rows. What a procedure or a function does is unknown. */
+    public boolean writes() {
+        return statements.stream().anyMatch(each -> WRITE.matcher(each).lookingAt());
+    }
+
+    /** Whether a statement is a locking read, or locks a table. */
+    public boolean locks() {
+        return statements.stream().anyMatch(each -> LOCK.matcher(each).find());
     }
 
     private void readToken() {

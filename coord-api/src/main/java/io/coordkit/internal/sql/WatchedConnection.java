@@ -1,0 +1,55 @@
+package io.coordkit.internal.sql;
+
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import org.jspecify.annotations.Nullable;
+
+/** Shows each SQL text to a check, before a connection prepares or runs it. As thread-safe as the connection. */
+public final class WatchedConnection {
+    /** Throws if a statement of the application must not run. */
+    @FunctionalInterface
+    public interface Check {
+        void run(String sql) throws SQLException;
+    }
+
+    private WatchedConnection() {}
+
+    public static Connection of(Connection connection, Check check) {
+        return (Connection) watched(Connection.class, connection, check);
+    }
+
+    private static Object watched(Class<?> type, Object target, Check check) {
+        return Proxy.newProxyInstance(
+                WatchedConnection.class.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+                    if (method.getName().equals("equals")) {
+                        return proxy == arguments[0];
+                    }
+                    String sql = sql(method, arguments);
+                    if (sql != null) {
+                        check.run(sql);
+                    }
+                    try {
+                        Object result = method.invoke(target, arguments);
+                        return method.getReturnType() == Statement.class
+                                ? watched(Statement.class, result, check)
+                                : result;
+                    } catch (InvocationTargetException e) {
+                        throw e.getTargetException();
+                    }
+                });
+    }
+
+    /** Returns the SQL text that a call of JDBC gives to the database; null if it gives none. */
+    public static @Nullable String sql(Method method, Object @Nullable [] arguments) {
+        String name = method.getName();
+        if (name.equals("setTransactionIsolation")) {
+            return "SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL"; // the statement that H2 runs for it
+        }
+        boolean takesSql = name.startsWith("execute") || name.startsWith("prepare") || name.equals("addBatch");
+        return takesSql && arguments != null && arguments[0] instanceof String sql ? sql : null;
+    }
+}
