@@ -11,6 +11,7 @@ import io.coordkit.spring.OnCancel;
 import io.coordkit.spring.OnConfirm;
 import io.coordkit.spring.OnTry;
 import io.coordkit.spring.Participant;
+import io.coordkit.spring.Warnings;
 import io.coordkit.testkit.server.CoordkitServers;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +21,9 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
@@ -78,6 +81,55 @@ class LateRoutingTest {
         }
     }
 
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    void routeToAnotherSchema_worksWithQualifiedNames_andWarnsOnce(Server server) {
+        String url = server.create();
+        String schema = "prices_" + UUID.randomUUID().toString().substring(0, 8);
+        south.setJdbcUrl(
+                server == Server.POSTGRESQL
+                        ? url + "&currentSchema=" + schema
+                        : url.replaceFirst("/\\w+\\?", "/" + schema + "?"));
+        try (Shop shop = shop(Stack.JDBC, server, url);
+                Warnings warnings = new Warnings("io.coordkit.jdbc.internal.runner.LateRouting")) {
+            shop.outside.execute("CREATE SCHEMA " + schema);
+            shop.outside.execute("CREATE TABLE " + schema + ".account AS SELECT 1900 AS cents");
+            JdbcTemplate jdbc = new JdbcTemplate(shop.source);
+            String price = "SELECT cents FROM " + schema + ".account";
+
+            new Cell(shop, Place.LOCAL_STEP)
+                    .assertCommits(
+                            1,
+                            connection -> assertThat(Tenancy.as("south", () -> {
+                                        assertThat(jdbc.queryForObject(price, Integer.class))
+                                                .isEqualTo(1900);
+                                        jdbc.update("UPDATE " + schema + ".account SET cents = 2000");
+                                    }))
+                                    .isNull());
+            new Cell(shop, Place.OWN_WRITES)
+                    .assertFails(
+                            "routes the DataSource",
+                            connection -> Tenancy.as("south", () -> jdbc.execute("SELECT * FROM account")));
+
+            assertThat(shop.outside.queryForObject(price, Integer.class)).isEqualTo(2000);
+            assertThat(warnings.texts()).singleElement().asString().contains("Qualify all");
+        }
+    }
+
+    @Test
+    void routeToAReplicaThatGetsTheSameSchemaFromItsPool_staysInTheTransaction() {
+        String url = Server.POSTGRESQL.create();
+        south.setJdbcUrl(url + "&currentSchema=south");
+        south.setConnectionInitSql("SET search_path = public");
+        south.setReadOnly(true);
+        try (Shop shop = shop(Stack.JDBC, Server.POSTGRESQL, url)) {
+            new Cell(shop, Place.LOCAL_STEP)
+                    .assertCommits(
+                            1,
+                            connection -> Tenancy.as("south", () -> shop.execute(connection, "SELECT * FROM account")));
+        }
+    }
+
     @DS("eu")
     @Participant(name = "stock")
     static class Stock {
@@ -92,11 +144,13 @@ class LateRoutingTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"eu", "us", "schema"})
-    void annotatedParticipant_startsOnlyIfItNamesTheDefaultDatabase(String primary) {
+    @CsvSource({"eu, false", "us, false", "schema, false", "us, true"})
+    void annotatedParticipant_startsOnlyIfItNamesTheDefaultDatabaseOrAReplica(String primary, boolean isReplica) {
         DynamicRoutingDataSource router = new DynamicRoutingDataSource(List.of());
         String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";WRITE_DELAY=0;DB_CLOSE_DELAY=-1";
-        router.addDataSource("eu", new DriverManagerDataSource(url));
+        south.setJdbcUrl(Server.POSTGRESQL.create());
+        south.setReadOnly(true);
+        router.addDataSource("eu", isReplica ? south : new DriverManagerDataSource(url));
         router.addDataSource("us", new DriverManagerDataSource(url.replace("mem:", "mem:us")));
         router.addDataSource(
                 "schema", new DriverManagerDataSource(url + ";INIT=CREATE SCHEMA IF NOT EXISTS US\\;SET SCHEMA US"));
@@ -107,7 +161,7 @@ class LateRoutingTest {
 
             Throwable failure = catchThrowable(context::refresh);
 
-            if (primary.equals("eu")) {
+            if (primary.equals("eu") || isReplica) {
                 assertThat(failure).isNull();
             } else {
                 assertThat(failure).hasMessageContainingAll("Stock.reserve", "@DS(\"eu\")", "transactionManager");

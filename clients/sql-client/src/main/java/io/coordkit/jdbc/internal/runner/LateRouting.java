@@ -1,6 +1,7 @@
 package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.SqlText;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.SameDatabase;
 import io.coordkit.jdbc.internal.SqlClient;
@@ -12,13 +13,18 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.WeakHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Refuses a statement for which the application's code has chosen another database, as a routing aspect does. The
  * transaction has its connection by then, so the statement would run in the wrong database. A route to a replica is
- * harmless. The check takes a round trip only for a pool that it has not accepted before. Thread-safe.
+ * harmless, and so is one to another schema if the statement qualifies its names. The check borrows a connection only
+ * from a pool that it has not accepted before. Thread-safe.
  *
  * <p>Every read-only database counts as a replica. For a read, so does a database with the same name as the primary.
  * The check works only if the routing data source reveals the pool that it has chosen.
@@ -27,14 +33,30 @@ final class LateRouting {
     private static final String REFUSAL =
             "This code routes the DataSource to another database or schema, for example by @DS. But its"
                     + " transaction has already begun in the database with Coordkit's tables, so the statement would run there."
-                    + " Use a participant with a DataSource and a transaction manager for that other database";
+                    + " Use a participant with a DataSource and a transaction manager for that other database. For another"
+                    + " schema, qualify the names of the tables instead";
 
     private static final Pattern SCHEMA = Pattern.compile("[?&]currentSchema=([^&,]*)");
 
-    private final SqlClient client;
+    private static final Logger log = LoggerFactory.getLogger(LateRouting.class);
 
-    /** The pools whose reads may run in the client's database. True if their writes may too. */
-    private final Map<DataSource, Boolean> accepted = Collections.synchronizedMap(new WeakHashMap<>());
+    private final SqlClient client;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
+
+    private final Map<DataSource, Route> accepted = Collections.synchronizedMap(new WeakHashMap<>());
+
+    /**
+     * A pool whose reads may run in the client's database.
+     *
+     * @param allowsWrites whether its writes may too
+     * @param hasOtherCatalog whether it has another default database on MySQL, where a database is a schema
+     * @param schema that of a session, which the pool's settings may have changed
+     */
+    private record Route(
+            boolean allowsWrites,
+            boolean hasOtherCatalog,
+            String schemaInUrl,
+            @Nullable String schema) {}
 
     LateRouting(SqlClient client) {
         this.client = client;
@@ -57,27 +79,71 @@ final class LateRouting {
     }
 
     private boolean accepts(Statements own, DataSource pool, String sql) throws SQLException {
-        boolean writes = TransactionRules.writes(sql, own.dialect());
-        Boolean known = accepted.get(pool);
-        if (known != null && (known || !writes)) {
+        SqlText text = SqlText.read(sql, own.dialect().syntax());
+        Route route = route(own, pool, text.writes()).orElse(null);
+        if (route == null) {
+            return false;
+        }
+        if (hasSameSchema(own.connection(), route)) {
             return true;
         }
+        if (UnqualifiedNames.areIn(text)) {
+            return false;
+        }
+        if (!hasWarned.getAndSet(true)) {
+            log.warn(
+                    "Code in a transaction of Coordkit routes the DataSource to another schema, for example by @DS. The"
+                            + " route has no effect, because the transaction already has its connection. Qualify all"
+                            + " tables, sequences and functions with their schema, and remove the route");
+        }
+        return true;
+    }
+
+    /** Empty if the pool leads to another database. */
+    private Optional<Route> route(Statements own, DataSource pool, boolean writes) throws SQLException {
+        Route known = accepted.get(pool);
+        if (known != null && (known.allowsWrites() || !writes)) {
+            return Optional.of(known);
+        }
+        Optional<Route> route;
         try (Connection connection = pool.getConnection()) {
-            // Some replicas accept writes, so a read needs only the same name.
-            boolean fits = writes
-                    ? SameDatabase.isSharedBy(own, connection)
-                    : Objects.equals(own.connection().getCatalog(), connection.getCatalog());
-            if ((!fits && !isReplica(own, connection))
-                    || !schemaInUrl(own.connection()).equals(schemaInUrl(connection))) {
-                return false;
-            }
+            route = inspect(own, connection, writes);
         } catch (SQLException e) {
             if (writes) { // a read must not fail because a replica is down
                 throw e;
             }
+            route = Optional.of(new Route(false, false, schemaInUrl(own.connection()), null));
         }
-        accepted.put(pool, writes);
-        return true;
+        route.ifPresent(found -> accepted.put(pool, found));
+        return route;
+    }
+
+    private static Optional<Route> inspect(Statements own, Connection other, boolean writes) throws SQLException {
+        // Some replicas accept writes, so a read needs only the same name.
+        boolean fits = writes
+                ? SameDatabase.isSharedBy(own, other)
+                : Objects.equals(own.connection().getCatalog(), other.getCatalog());
+        boolean hasOtherCatalog = !fits && !isReplica(own, other);
+        return hasOtherCatalog && !reachesCatalog(own, other, writes)
+                ? Optional.empty()
+                : Optional.of(new Route(writes, hasOtherCatalog, schemaInUrl(other), other.getSchema()));
+    }
+
+    /** Whether a qualified name reaches the other connection's database, or for a read one with the same name. */
+    private static boolean reachesCatalog(Statements own, Connection other, boolean writes) throws SQLException {
+        Dialect dialect = own.dialect();
+        return dialect.hasDatabasesAsSchemas()
+                && Dialect.fits(dialect, other)
+                && (!writes || dialect.identity(own).equals(dialect.identity(new Statements(other, dialect))));
+    }
+
+    /** The URL counts too, because a wrapper may have set the schema of a tenant on the transaction's session. */
+    private static boolean hasSameSchema(Connection own, Route route) throws SQLException {
+        String inUrl = schemaInUrl(own);
+        String schema = route.schema();
+        return !route.hasOtherCatalog()
+                && (inUrl.equals(route.schemaInUrl())
+                        || (schema != null && (schema.equals(inUrl) || schema.equals(own.getSchema()))));
     }
 
     private static boolean isReplica(Statements own, Connection other) throws SQLException {
@@ -86,7 +152,6 @@ final class LateRouting {
                 && (other.isReadOnly() || dialect.isReadOnly(new Statements(other, dialect)));
     }
 
-    /** The session's own schema would not do, because a wrapper may have set that of a tenant. */
     private static String schemaInUrl(Connection connection) throws SQLException {
         return SCHEMA.matcher(String.valueOf(connection.getMetaData().getURL()))
                 .results()

@@ -1,9 +1,12 @@
 package io.coordkit.spring.internal.participant;
 
+import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.DriverTypes;
+import io.coordkit.internal.sql.Statements;
 import io.coordkit.spring.internal.transaction.DynamicDataSources;
 import io.coordkit.sql.JdbcUrl;
 import java.lang.reflect.Method;
+import java.sql.Connection;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
@@ -39,12 +42,25 @@ final class RoutedSteps {
                 return false;
             }
             Method lookUp = router.get().type().getMethod("getDataSource", String.class);
-            return !address((DataSource) lookUp.invoke(router.get().target(), key))
-                    .equals(address(source));
+            DataSource routed = (DataSource) lookUp.invoke(router.get().target(), key);
+            return !address(routed).equals(address(source)) && !isReplica(routed);
         } catch (ReflectiveOperationException | MetaDataAccessException e) {
             log.warn("The database of @DS(\"{}\") cannot be checked. Steps always use the default database", key, e);
             return false;
         }
+    }
+
+    /** A step that works on a read-only database only reads. The runner checks the schema of its statements. */
+    private static boolean isReplica(DataSource source) throws MetaDataAccessException {
+        return JdbcUtils.extractDatabaseMetaData(source, database -> {
+            Connection connection = database.getConnection();
+            for (Dialect dialect : Dialect.all().toList()) {
+                if (Dialect.fits(dialect, connection)) {
+                    return connection.isReadOnly() || dialect.isReadOnly(new Statements(connection, dialect));
+                }
+            }
+            return false;
+        });
     }
 
     private static String address(DataSource source) throws MetaDataAccessException {
