@@ -49,6 +49,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Function;
 import javax.sql.XADataSource;
+import org.h2.jdbc.JdbcArray;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -56,6 +57,7 @@ import org.junit.jupiter.params.Parameter;
 import org.junit.jupiter.params.ParameterizedClass;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.postgresql.PGConnection;
+import org.postgresql.jdbc.PgArray;
 import org.postgresql.xa.PGXADataSource;
 import org.slf4j.MDC;
 
@@ -145,6 +147,30 @@ class ParticipantEntryTest {
         for (Code commit : commits) {
             assertRefused(call("order-" + commits.indexOf(commit), commit), "commit is not allowed here");
         }
+    }
+
+    @Test
+    void anArray_hasTheClassOfItsDriver() {
+        open(Database.POSTGRESQL);
+
+        assertDone(call("order-1", connection -> {
+            PgArray array = (PgArray) rowWithArray(connection).getObject(1);
+            assertThat((Integer[]) array.getArray()).containsExactly(1);
+            ResultSet elements = array.getResultSet();
+            assertThat(elements.next()).isTrue();
+            assertThat(elements.getInt(2)).isEqualTo(1);
+            assertThat(connection.createArrayOf("int4", new Integer[] {1})).isInstanceOf(PgArray.class);
+        }));
+    }
+
+    @Test
+    void anArrayOfH2_hasTheClassOfItsDriver_andLeadsToNoConnection() {
+        open(Database.H2);
+
+        assertDone(call("order-1", connection -> {
+            JdbcArray array = (JdbcArray) rowWithArray(connection).getObject(1);
+            assertThat(array.getResultSet().getStatement()).isNull();
+        }));
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.coordkit.jdbc.internal.runner;
 
+import io.coordkit.internal.sql.WatchedConnection;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -209,9 +210,7 @@ public final class RestrictedConnection {
             return switch (method.getName()) {
                 case "equals" -> arguments != null && proxy == arguments[0];
                 case "hashCode" -> System.identityHashCode(proxy);
-                // The text of an array is its value.
-                case "toString" ->
-                    target + (target instanceof Array ? "" : ", lent to transaction '" + keeper.name() + "'");
+                case "toString" -> target + ", lent to transaction '" + keeper.name() + "'";
                 default -> DriverCalls.declared(method, () -> dispatch(proxy, method, arguments));
             };
         }
@@ -221,12 +220,8 @@ public final class RestrictedConnection {
                 return whileLent(
                         method, () -> lent(proxy, driver.invoke(proxy, target, method, arguments), null, false));
             }
-            // These two kinds of calls are allowed after takeBack, too.
-            if (method.getName().equals("close")) {
+            if (method.getName().equals("close")) { // allowed after takeBack, too
                 return target instanceof Connection ? null : close(method, arguments);
-            }
-            if (target instanceof Array && !method.getName().equals("getResultSet")) {
-                return DriverCalls.invoke(target, method, arguments);
             }
             return whileLent(method, () -> inTime(proxy, method, arguments));
         }
@@ -279,7 +274,7 @@ public final class RestrictedConnection {
 
         /** Calls the driver, unless the call would end the transaction. */
         private @Nullable Object kept(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
-            String sql = sql(method, arguments);
+            String sql = WatchedConnection.sql(method, arguments);
             boolean watch = sql != null && keeper.mustWatch(sql);
             if (target instanceof Connection) {
                 Object answer = call(method, arguments);
@@ -331,23 +326,15 @@ public final class RestrictedConnection {
                 return owner != null
                                 && target instanceof Statement statement
                                 && method.getName().startsWith("execute")
-                        ? owner.limited(statement, queryTimeout, () -> Optional.ofNullable(ofDriver(method, arguments)))
+                        ? owner.limited(
+                                        statement,
+                                        queryTimeout,
+                                        () -> Optional.ofNullable(DriverCalls.invoke(target, method, arguments)))
                                 .orElse(null)
-                        : ofDriver(method, arguments);
+                        : DriverCalls.invoke(target, method, arguments);
             } catch (SQLException failure) {
                 throw keeper.failed(failure);
             }
-        }
-
-        private @Nullable Object ofDriver(Method method, Object @Nullable [] arguments) throws SQLException {
-            for (int i = 0; arguments != null && i < arguments.length; i++) {
-                if (arguments[i] instanceof Array array
-                        && array instanceof Proxy
-                        && Proxy.getInvocationHandler(array) instanceof Restricted wrapper) {
-                    arguments[i] = wrapper.target; // drivers expect their own class
-                }
-            }
-            return DriverCalls.invoke(target, method, arguments);
         }
 
         private @Nullable Object lent(Object proxy, @Nullable Object answer, @Nullable String sql, boolean watch) {
@@ -360,8 +347,8 @@ public final class RestrictedConnection {
             if (answer instanceof Statement made) {
                 open.add(made);
             }
-            if (answer instanceof Array && !showsDriver) { // its result set leads to the connection
-                return proxy(Array.class, new Restricted(answer, proxy, null, false));
+            if (answer instanceof Array array && !showsDriver) {
+                driver.restrict(array);
             }
             for (Class<?> type : WRAPPED) {
                 if (answer != null && type.isInstance(answer)) {
@@ -385,15 +372,5 @@ public final class RestrictedConnection {
 
     private static Class<?> type(Object @Nullable [] arguments) {
         return (Class<?>) Objects.requireNonNull(arguments)[0];
-    }
-
-    /** Returns the SQL text that a call gives to the database; null if it gives none. */
-    static @Nullable String sql(Method method, Object @Nullable [] arguments) {
-        String name = method.getName();
-        if (name.equals("setTransactionIsolation")) {
-            return "SET SESSION CHARACTERISTICS AS TRANSACTION ISOLATION LEVEL"; // the statement that H2 runs for it
-        }
-        boolean takesSql = name.startsWith("execute") || name.startsWith("prepare") || name.equals("addBatch");
-        return takesSql && arguments != null && arguments[0] instanceof String sql ? sql : null;
     }
 }

@@ -1,13 +1,20 @@
 package io.coordkit.jdbc.internal.runner;
 
+import java.lang.reflect.Field;
+import java.lang.reflect.InaccessibleObjectException;
 import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.sql.Array;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Statement;
 import java.util.Objects;
 import java.util.Set;
 import java.util.function.BiFunction;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The interfaces of PostgreSQL's driver on a restricted connection, mainly for {@code COPY}. Only listed methods are
@@ -17,9 +24,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class RestrictedPgDriver {
     private static final String BASE = "org.postgresql.core.BaseConnection";
+    private static final String STATEMENT = "org.postgresql.core.BaseStatement";
+    private static final String ARRAY = "org.postgresql.jdbc.PgArray";
     private static final Set<String> TYPES = Set.of("org.postgresql.PGConnection", BASE);
     private static final Set<String> HARMLESS = Set.of(
             "createArrayOf",
+            "createDriverResultSet",
             "escapeIdentifier",
             "escapeLiteral",
             "getBackendPID",
@@ -27,6 +37,8 @@ final class RestrictedPgDriver {
             "getParameterStatus",
             "getParameterStatuses",
             "getStandardConformingStrings");
+
+    private static final Logger log = LoggerFactory.getLogger(RestrictedPgDriver.class);
 
     private final Connection session;
     private final CommitBlocker guard;
@@ -51,6 +63,35 @@ final class RestrictedPgDriver {
     /** Returns the borrowed connection as one of the driver's interfaces. */
     Object as(Class<?> type) throws ClassNotFoundException {
         return lend.apply(driverType(type, BASE), session);
+    }
+
+    /**
+     * Restricts the result sets of a {@code PgArray}, because they lead to the driver's connection. The array itself gets
+     * no wrapper, because applications cast it to that class. Other drivers' arrays do not show their connection.
+     */
+    void restrict(Array array) {
+        if (!array.getClass().getName().equals(ARRAY)) {
+            return;
+        }
+        try {
+            Field field = array.getClass().getDeclaredField("connection");
+            field.setAccessible(true);
+            Object original = field.get(array);
+            if (original != null) { // null after free()
+                field.set(array, withRestrictedStatements(field.getType(), original));
+            }
+        } catch (ReflectiveOperationException | InaccessibleObjectException e) {
+            log.debug("The result sets of an array in transaction '{}' cannot be restricted", guard.name(), e);
+        }
+    }
+
+    /** All other calls only decode the array's value, which also works after the transaction. */
+    private Object withRestrictedStatements(Class<?> type, Object connection) throws ClassNotFoundException {
+        Class<?> statement = driverType(type, STATEMENT);
+        return Proxy.newProxyInstance(type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
+            Object answer = DriverCalls.invoke(connection, method, arguments);
+            return answer instanceof Statement ? lend.apply(statement, answer) : answer;
+        });
     }
 
     /** Runs a method that is not part of JDBC, or refuses it. */
