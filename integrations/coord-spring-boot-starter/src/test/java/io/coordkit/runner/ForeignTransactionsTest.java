@@ -187,6 +187,8 @@ class ForeignTransactionsTest {
             jdbc.update("DELETE FROM account");
             refusesJtaInsideWork(
                     context.getBean(Tcc.class), context.getBean(Outbox.class).inbox("inner"), caller, jdbc);
+            readOnlyJtaStaysInsideWork(
+                    context.getBean(Tcc.class), context.getBean(Outbox.class).inbox("reads"), caller, jdbc);
             refusesLocalTransactionInsideJta(context.getBean(Outbox.class), caller, jdbc);
             onlyWarnsOnAPoolOutsideOfJta(caller);
         } finally {
@@ -195,25 +197,43 @@ class ForeignTransactionsTest {
         }
     }
 
-    /** Even a query would enlist the connection, and so commit the earlier writes. */
-    private static void refusesJtaInsideWork(Tcc tcc, Inbox inbox, TransactionTemplate writing, JdbcTemplate jdbc) {
+    /** A query that enlisted the connection would commit the earlier writes. */
+    private static void readOnlyJtaStaysInsideWork(
+            Tcc tcc, Inbox inbox, TransactionTemplate writing, JdbcTemplate jdbc) {
         TransactionTemplate reading = new TransactionTemplate(Objects.requireNonNull(writing.getTransactionManager()));
         reading.setReadOnly(true);
-        for (TransactionTemplate inner : List.of(writing, reading)) {
-            Inbox.Action work = connection -> {
-                jdbc.update("INSERT INTO account VALUES ('half', 1)");
-                inner.executeWithoutResult(status -> jdbc.execute("SELECT 1"));
-            };
-            assertThat(order(tcc, "inner-" + inner.isReadOnly(), work)).hasStackTraceContaining("not allowed");
-            assertThat(catchThrowable(() -> inbox.once("order-1", work))).hasStackTraceContaining("not allowed");
-        }
+        Inbox.Action work = connection -> {
+            reading.executeWithoutResult(status -> assertThat(changed(jdbc)).isEmpty());
+            jdbc.update("INSERT INTO account VALUES ('half', 1)");
+            reading.executeWithoutResult(
+                    status -> assertThat(jdbc.queryForList("SELECT id FROM account WHERE effects = ?", String.class, 1))
+                            .containsExactly("half"));
+        };
+        Inbox.Action failing = connection -> {
+            work.run(connection);
+            throw new IllegalStateException("half done");
+        };
+
+        assertThat(order(tcc, "reads-and-fails", failing)).hasStackTraceContaining("half done");
+        assertThat(catchThrowable(() -> inbox.once("order-1", failing))).hasMessage("half done");
+        assertThat(changed(jdbc)).isEmpty();
+        assertThat(order(tcc, "reads", work)).isNull();
+        assertThat(changed(jdbc)).containsExactly("half");
+        jdbc.update("DELETE FROM account");
+        assertThat(catchThrowable(() -> inbox.once("order-1", work))).isNull();
+        assertThat(changed(jdbc)).containsExactly("half");
+        jdbc.update("DELETE FROM account");
+    }
+
+    private static void refusesJtaInsideWork(Tcc tcc, Inbox inbox, TransactionTemplate writing, JdbcTemplate jdbc) {
+        Inbox.Action work = connection -> {
+            jdbc.update("INSERT INTO account VALUES ('half', 1)");
+            writing.executeWithoutResult(status -> jdbc.execute("SELECT 1"));
+        };
+        assertThat(order(tcc, "inner", work)).hasStackTraceContaining("not allowed");
+        assertThat(catchThrowable(() -> inbox.once("order-1", work))).hasStackTraceContaining("not allowed");
         assertThat(order(tcc, "writes-elsewhere", connection -> writing.executeWithoutResult(status -> {})))
                 .hasStackTraceContaining("outside of @Transactional");
-        assertThat(order(tcc, "reads-elsewhere", connection -> {
-                    reading.executeWithoutResult(status -> {});
-                    jdbc.execute("SELECT 1");
-                }))
-                .isNull();
         assertThat(changed(jdbc)).isEmpty();
     }
 

@@ -7,15 +7,20 @@ import jakarta.transaction.Status;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
+import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
+import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
@@ -36,7 +41,7 @@ final class JtaTransactions {
     private static final String INSIDE_WORK =
             "A JTA transaction is not allowed in a transaction that Coordkit runs, because it"
                     + " would commit on its own. Use the connection that Coordkit passes, or a JdbcTemplate outside of"
-                    + " @Transactional";
+                    + " @Transactional. If the method only reads, mark it as readOnly";
     private static final String AROUND_WORK =
             "Coordkit cannot begin a transaction inside one of JtaTransactionManager. Make this"
                     + " call outside of that transaction";
@@ -84,10 +89,15 @@ final class JtaTransactions {
             throw TransactionBoundary.forbidden(transaction, INSIDE_WORK);
         }
 
-        /** Even a query would enlist Coordkit's connection. JTA would then commit the earlier writes. */
-        void refuseConnectionUntilEnd() {
+        /**
+         * Even a query would enlist Coordkit's connection, and JTA would then commit the earlier writes. So until the
+         * read-only transaction ends, Spring lends a connection whose calls suspend that transaction.
+         */
+        void keepConnectionOutUntilEnd() {
             BoundResources hidden = new BoundResources();
-            hidden.beforeUse(source, this::refuse);
+            if (BoundResources.peek(source) instanceof ConnectionHolder holder) {
+                hidden.replace(source, new ThreadBoundConnection(outsideJta(Connection.class, holder.getConnection())));
+            }
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                 @Override
                 public void afterCompletion(int status) {
@@ -95,6 +105,22 @@ final class JtaTransactions {
                 }
             });
         }
+    }
+
+    /** Wraps a connection or a statement. */
+    private static <T> T outsideJta(Class<T> type, Object target) {
+        ProxyFactory factory = new ProxyFactory(type, (MethodInterceptor) call -> {
+            try (BoundResources hidden = new BoundResources()) {
+                suspend(hidden);
+                Object answer = call.proceed();
+                Class<?> returned = call.getMethod().getReturnType();
+                return answer != null && Statement.class.isAssignableFrom(returned)
+                        ? outsideJta(returned, answer)
+                        : answer;
+            }
+        });
+        factory.setTarget(target);
+        return type.cast(factory.getProxy(JtaTransactions.class.getClassLoader()));
     }
 
     private static boolean isOrWraps(DataSource source, String type) {
@@ -147,7 +173,7 @@ final class JtaTransactions {
             @Override
             public void afterBegin(TransactionExecution begun, @Nullable Throwable failure) {
                 if (failure == null && TransactionSynchronizationManager.isSynchronizationActive()) {
-                    Exclusion.current().ifPresent(Exclusion::refuseConnectionUntilEnd);
+                    Exclusion.current().ifPresent(Exclusion::keepConnectionOutUntilEnd);
                 }
             }
         });
