@@ -26,9 +26,9 @@ public interface ExactReader<T> extends PayloadReader<T> {
     boolean isEquivalent(byte[] first, byte[] second) throws IOException;
 
     /**
-     * Finds a primitive property that the bytes lack, provided that they also have data in an unknown property. The writer
-     * has then probably renamed the property, and it would be read as 0 or false. Either fact alone is usual when a
-     * class grows or shrinks.
+     * Finds a primitive property that the bytes lack, provided that an unknown property has a value of its JSON type.
+     * The writer has then probably renamed the property, and it would be read as 0 or false. Either fact alone is usual
+     * when a class grows or shrinks.
      *
      * @return the name of the primitive property
      */

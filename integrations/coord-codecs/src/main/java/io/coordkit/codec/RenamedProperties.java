@@ -1,6 +1,7 @@
 package io.coordkit.codec;
 
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -8,23 +9,26 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Looks for the two traces of a renamed property: data that the reader has ignored, and a 0 or false that nobody has
- * sent. It compares the given JSON with what the codec writes for the object that it has read from it. Both are trees of
- * maps and lists. Not thread-safe.
+ * Looks for the two traces of a renamed property: a 0 or false that nobody has sent, and a value of the same JSON type
+ * that the reader has ignored. It compares the given JSON with what the codec writes for the object that it has read
+ * from it. Both are trees of maps and lists. Not thread-safe.
  *
  * <p>It misses a property whose default is not 0 or false, and one that the mapper leaves out when it is 0.
  */
 final class RenamedProperties {
     private final Set<String> aliases;
-    private final List<Object> defaulted = new ArrayList<>();
-    private boolean hasIgnoredData;
+    private final List<Defaulted> defaulted = new ArrayList<>();
+    private final List<Object> ignored = new ArrayList<>();
+
+    /** @param type {@code Number} or {@code Boolean} */
+    private record Defaulted(String name, Class<?> type) {}
 
     private RenamedProperties(Set<String> aliases) {
         this.aliases = aliases;
     }
 
     /**
-     * Returns the name of the first property that has got its default, if the reader has also ignored data.
+     * Returns the name of the first property that has got its default, while the reader has ignored a value of its type.
      *
      * @param settable the declared properties that are not computed
      * @param aliases the further names under which the reader takes properties
@@ -34,9 +38,18 @@ final class RenamedProperties {
         RenamedProperties traces = new RenamedProperties(aliases);
         traces.compare(given, written);
         return traces.defaulted.stream()
-                .map(String::valueOf)
-                .filter(name -> traces.hasIgnoredData && settable.contains(name))
+                .filter(property -> hasData(traces.ignored, property.type()))
+                .map(Defaulted::name)
+                .filter(settable::contains)
                 .findFirst();
+    }
+
+    /** Also looks into objects and lists, because a property may have moved there. */
+    private static boolean hasData(@Nullable Object value, Class<?> type) {
+        if ((value instanceof Map<?, ?> members ? members.values() : value) instanceof Collection<?> inner) {
+            return inner.stream().anyMatch(each -> hasData(each, type));
+        }
+        return type.isInstance(value) && !StrictJson.isEmpty(value);
     }
 
     private void compare(@Nullable Object given, @Nullable Object written) {
@@ -63,12 +76,14 @@ final class RenamedProperties {
             } else if (!StrictJson.isEmpty(value)) {
                 underOtherNames.add(value);
             } else if ((value instanceof Number || value instanceof Boolean) && !ofAliases.remove(value)) {
-                defaulted.add(name);
+                defaulted.add(
+                        new Defaulted(String.valueOf(name), value instanceof Number ? Number.class : Boolean.class));
             }
         });
-        hasIgnoredData |= given.entrySet().stream()
-                .filter(member -> !written.containsKey(member.getKey()))
-                .map(Map.Entry::getValue)
-                .anyMatch(value -> !StrictJson.isEmpty(value) && !underOtherNames.contains(value));
+        given.forEach((name, value) -> {
+            if (!written.containsKey(name) && !underOtherNames.contains(value)) {
+                ignored.add(value);
+            }
+        });
     }
 }

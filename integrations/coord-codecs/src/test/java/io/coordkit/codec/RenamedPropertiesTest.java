@@ -15,6 +15,8 @@ import org.junit.jupiter.params.provider.CsvSource;
 class RenamedPropertiesTest {
     record Fee(int rate) {}
 
+    record Paid(long cents, boolean inCash) {}
+
     record Payment(String id, @JsonAlias("price") long cents, List<Fee> fees, Map<String, Integer> counts) {
         public boolean isFree() {
             return id == null;
@@ -34,11 +36,30 @@ class RenamedPropertiesTest {
             {"id":"a","price":0,"coupon":"x"}            | ''
             {"id":"a","amount":1900,"discount":0}        | cents
             {"id":"a","counts":{"amount":7}}             | ''
+            {"id":"a","brand":"visa"}                    | ''
+            {"id":"a","card":{"brand":"visa","cvc":0}}   | ''
+            {"id":"a","amounts":[19.5]}                  | cents
             {"key":"a","cents":5}                        | ''
             """)
     void renamedProperty(String json, String expected) throws IOException {
+        assertRenamed(Payment.class, json, expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            {"cents":1900,"brand":"visa"} | ''
+            {"cents":1900,"fee":30}       | ''
+            {"cents":1900,"cash":true}    | inCash
+            {"amount":1900}               | cents
+            {"cash":true}                 | inCash
+            """)
+    void onlyAValueOfTheSameJsonType_countsAsRenamed(String json, String expected) throws IOException {
+        assertRenamed(Paid.class, json, expected);
+    }
+
+    private static void assertRenamed(Class<?> type, String json, String expected) throws IOException {
         for (Jackson jackson : Jackson.values()) {
-            ExactReader<?> codec = (ExactReader<?>) jackson.codec(Payment.class);
+            ExactReader<?> codec = (ExactReader<?>) jackson.codec(type);
             assertThat(codec.renamedProperty(json.getBytes(UTF_8)).orElse(""))
                     .as("Jackson %s", jackson)
                     .isEqualTo(expected);
