@@ -38,6 +38,7 @@ final class Jackson2Codec<T> extends JsonCodec<T> {
     private final ObjectMapper mapper;
     private final ObjectReader reader;
     private final ObjectReader skippingReader;
+    private final @Nullable ObjectReader convertingReader;
     private final ObjectWriter writer;
     private final ObjectWriter partWriter;
 
@@ -49,11 +50,15 @@ final class Jackson2Codec<T> extends JsonCodec<T> {
         mapper = original.copy()
                 .setPolymorphicTypeValidator(new NoClassIds())
                 .registerModule(new SimpleModule(TypeCheck.class.getName()).setDeserializerModifier(new TypeCheck()));
-        if (!original.getDeserializationConfig().hasExplicitTimeZone()) {
-            var times = mapper.configOverride(ZonedDateTime.class);
-            times.setFormat(keepingOffsets(times.getFormat()));
-        }
         JavaType javaType = mapper.constructType(type);
+        convertingReader = convertsByDefault(original)
+                ? configured(mapper.copy().reader())
+                        .without(DeserializationFeature.EAGER_DESERIALIZER_FETCH)
+                        .forType(javaType)
+                : null;
+        if (convertingReader != null) {
+            chooseConversion(mapper, false);
+        }
         reader = configured(mapper.reader()).forType(javaType);
         // Few types need this reader, so it examines its type only at the first use.
         skippingReader = configured(mapper.copy()
@@ -66,6 +71,19 @@ final class Jackson2Codec<T> extends JsonCodec<T> {
         partWriter = mapper.writer()
                 .with(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
                 .without(SerializationFeature.WRAP_ROOT_VALUE);
+    }
+
+    /** Whether the mapper reads a {@code ZonedDateTime} in UTC, although the application has not asked for that. */
+    static boolean convertsByDefault(ObjectMapper mapper) {
+        DeserializationConfig config = mapper.getDeserializationConfig();
+        return config.isEnabled(DeserializationFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                && !config.hasExplicitTimeZone()
+                && !KeptOffsets.isDecidedBy(config.getDefaultPropertyFormat(ZonedDateTime.class));
+    }
+
+    static void chooseConversion(ObjectMapper mapper, boolean converts) {
+        var times = mapper.configOverride(ZonedDateTime.class);
+        times.setFormat(KeptOffsets.format(converts, times.getFormat()));
     }
 
     private static ObjectReader configured(ObjectReader reader) {
@@ -88,6 +106,12 @@ final class Jackson2Codec<T> extends JsonCodec<T> {
     T parse(String json, boolean isExact, boolean skipsGetters) throws IOException {
         ObjectReader chosen = skipsGetters ? skippingReader : reader;
         return (isExact ? chosen.without(DeserializationFeature.ACCEPT_FLOAT_AS_INT) : chosen).readValue(json);
+    }
+
+    @Override
+    @Nullable
+    T parseInMapperZone(String json) throws IOException {
+        return convertingReader == null ? null : convertingReader.readValue(json);
     }
 
     @Override
@@ -156,6 +180,7 @@ final class Jackson2Codec<T> extends JsonCodec<T> {
         public JsonDeserializer<?> modifyDeserializer(
                 DeserializationConfig config, BeanDescription bean, JsonDeserializer<?> deserializer) {
             check(bean.getBeanClass());
+            keptOffsets.note(bean.getBeanClass());
             if (deserializer instanceof BeanDeserializer properties) {
                 ValueInstantiator creator = properties.getValueInstantiator();
                 beans.put(

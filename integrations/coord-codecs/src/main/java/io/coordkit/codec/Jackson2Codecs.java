@@ -48,6 +48,18 @@ public final class Jackson2Codecs {
         return new Jackson2Codec<>(mapper, type).checked();
     }
 
+    /**
+     * Returns a mapper for {@code of} whose codecs read a {@code ZonedDateTime} exactly as the given mapper does, by
+     * default in UTC. The written JSON is the same, and the given mapper stays unchanged.
+     */
+    public static ObjectMapper withMapperTimeZone(ObjectMapper mapper) {
+        ObjectMapper copy = mapper.copy();
+        if (Jackson2Codec.convertsByDefault(copy)) {
+            Jackson2Codec.chooseConversion(copy, true);
+        }
+        return copy;
+    }
+
     private static ObjectMapper defaultMapper() {
         return JsonMapper.builder()
                 .findAndAddModules()

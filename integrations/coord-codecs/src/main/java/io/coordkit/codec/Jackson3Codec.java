@@ -23,6 +23,7 @@ import tools.jackson.databind.ObjectReader;
 import tools.jackson.databind.ObjectWriter;
 import tools.jackson.databind.SerializationFeature;
 import tools.jackson.databind.ValueDeserializer;
+import tools.jackson.databind.cfg.DateTimeFeature;
 import tools.jackson.databind.deser.BeanDeserializerBuilder;
 import tools.jackson.databind.deser.ValueDeserializerModifier;
 import tools.jackson.databind.deser.ValueInstantiator;
@@ -36,6 +37,7 @@ final class Jackson3Codec<T> extends JsonCodec<T> {
     private final ObjectMapper mapper;
     private final ObjectReader reader;
     private final ObjectReader skippingReader;
+    private final @Nullable ObjectReader convertingReader;
     private final ObjectWriter writer;
     private final ObjectWriter partWriter;
 
@@ -44,16 +46,17 @@ final class Jackson3Codec<T> extends JsonCodec<T> {
         checkMapper(
                 original.tokenStreamFactory().getFormatName(),
                 original.deserializationConfig().getDefaultTyper(null) != null);
-        mapper = original.rebuild()
+        ObjectMapper guarded = original.rebuild()
                 .polymorphicTypeValidator(new NoClassIds())
-                .withConfigOverride(ZonedDateTime.class, times -> {
-                    if (!original.deserializationConfig().hasExplicitTimeZone()) {
-                        times.setFormat(keepingOffsets(times.getFormat()));
-                    }
-                })
                 .addModule(new SimpleModule(TypeCheck.class.getName()).setDeserializerModifier(new TypeCheck()))
                 .build();
-        JavaType javaType = mapper.constructType(type);
+        JavaType javaType = guarded.constructType(type);
+        convertingReader = convertsByDefault(original)
+                ? configured(guarded.reader())
+                        .without(DeserializationFeature.EAGER_DESERIALIZER_FETCH)
+                        .forType(javaType)
+                : null;
+        mapper = convertingReader == null ? guarded : withConversion(guarded, false);
         reader = configured(mapper.reader()).forType(javaType);
         // Few types need this reader, so it examines its type only at the first use.
         skippingReader = configured(mapper.rebuild()
@@ -67,6 +70,21 @@ final class Jackson3Codec<T> extends JsonCodec<T> {
         partWriter = mapper.writer()
                 .with(StreamWriteFeature.USE_FAST_DOUBLE_WRITER)
                 .without(SerializationFeature.WRAP_ROOT_VALUE);
+    }
+
+    /** Whether the mapper reads a {@code ZonedDateTime} in UTC, although the application has not asked for that. */
+    static boolean convertsByDefault(ObjectMapper mapper) {
+        DeserializationConfig config = mapper.deserializationConfig();
+        return config.isEnabled(DateTimeFeature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+                && !config.hasExplicitTimeZone()
+                && !KeptOffsets.isDecidedBy(config.getDefaultPropertyFormat(ZonedDateTime.class));
+    }
+
+    static ObjectMapper withConversion(ObjectMapper mapper, boolean converts) {
+        return mapper.rebuild()
+                .withConfigOverride(
+                        ZonedDateTime.class, times -> times.setFormat(KeptOffsets.format(converts, times.getFormat())))
+                .build();
     }
 
     private static ObjectReader configured(ObjectReader reader) {
@@ -89,6 +107,12 @@ final class Jackson3Codec<T> extends JsonCodec<T> {
     T parse(String json, boolean isExact, boolean skipsGetters) {
         ObjectReader chosen = skipsGetters ? skippingReader : reader;
         return (isExact ? chosen.without(DeserializationFeature.ACCEPT_FLOAT_AS_INT) : chosen).readValue(json);
+    }
+
+    @Override
+    @Nullable
+    T parseInMapperZone(String json) {
+        return convertingReader == null ? null : convertingReader.readValue(json);
     }
 
     @Override
@@ -158,6 +182,7 @@ final class Jackson3Codec<T> extends JsonCodec<T> {
         public ValueDeserializer<?> modifyDeserializer(
                 DeserializationConfig config, BeanDescription.Supplier bean, ValueDeserializer<?> deserializer) {
             check(bean.getBeanClass());
+            keptOffsets.note(bean.getBeanClass());
             if (deserializer instanceof BeanDeserializer properties) {
                 ValueInstantiator creator = properties.getValueInstantiator();
                 beans.put(

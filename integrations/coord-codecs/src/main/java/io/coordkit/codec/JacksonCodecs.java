@@ -71,6 +71,15 @@ public final class JacksonCodecs {
         return new Jackson3Codec<>(mapper, type).checked();
     }
 
+    /**
+     * Returns a mapper for {@code of} whose codecs read a {@code ZonedDateTime} exactly as the given mapper does, by
+     * default in UTC. Other codecs keep the offset, unless their mapper has a time zone of its own. The written JSON is
+     * the same, and the given mapper stays unchanged.
+     */
+    public static ObjectMapper withMapperTimeZone(ObjectMapper mapper) {
+        return Jackson3Codec.convertsByDefault(mapper) ? Jackson3Codec.withConversion(mapper, true) : mapper;
+    }
+
     private static ObjectMapper defaultMapper() {
         return JsonMapper.builder()
                 .findAndAddModules()

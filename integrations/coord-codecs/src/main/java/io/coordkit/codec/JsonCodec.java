@@ -1,7 +1,6 @@
 package io.coordkit.codec;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
-import com.fasterxml.jackson.annotation.JsonFormat;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.internal.ExactReader;
 import io.coordkit.txn.internal.StrictReader;
@@ -33,6 +32,8 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T>, StrictReader {
     private final String typeName;
     private final Map<Class<?>, ClassLayout> layouts = new ConcurrentHashMap<>();
     private final Set<String> lostZones = ConcurrentHashMap.newKeySet();
+
+    final KeptOffsets keptOffsets = new KeptOffsets(this);
 
     /** The classes that the mapper reads property by property, and whether it can create them. */
     final Map<Class<?>, Boolean> beans = new ConcurrentHashMap<>();
@@ -75,6 +76,9 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T>, StrictReader {
             return value;
         }
     }
+
+    /** Reads as the application's mapper would. Null if that mapper treats a {@code ZonedDateTime} like this codec. */
+    abstract @Nullable T parseInMapperZone(String json) throws IOException;
 
     /** Reads any JSON as maps, lists and exact numbers, whatever the mapper allows. Refuses duplicate properties. */
     abstract @Nullable Object tree(String json) throws IOException;
@@ -140,6 +144,7 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T>, StrictReader {
         if (refusal.isPresent()) {
             throw unreadable(refusal.get());
         }
+        keptOffsets.check(typeName, json, value);
         return value;
     }
 
@@ -200,7 +205,10 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T>, StrictReader {
 
     @Override
     public final T read(byte[] bytes) throws IOException {
-        return read(UTF_8.read(bytes), false);
+        String json = UTF_8.read(bytes);
+        T value = read(json, false);
+        keptOffsets.check(typeName, json, value);
+        return value;
     }
 
     private T read(String json, boolean isExact) throws IOException {
@@ -295,18 +303,6 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T>, StrictReader {
         } catch (IOException | RuntimeException e) {
             return "";
         }
-    }
-
-    /**
-     * Returns the format of {@code ZonedDateTime} for a mapper without a time zone of its own. Such a mapper writes the
-     * offset, but would read every time in UTC. "9:00 on the day before" would then be another instant.
-     *
-     * @param chosen what the application has set for this type, which comes first
-     */
-    static JsonFormat.Value keepingOffsets(JsonFormat.@Nullable Value chosen) {
-        return JsonFormat.Value.empty()
-                .withoutFeature(JsonFormat.Feature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
-                .withOverrides(chosen);
     }
 
     static void checkMapper(String format, boolean defaultTyping) {

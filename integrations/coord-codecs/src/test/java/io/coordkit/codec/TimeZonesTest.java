@@ -3,12 +3,14 @@ package io.coordkit.codec;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.fasterxml.jackson.annotation.JsonFormat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import com.fasterxml.jackson.databind.SerializationFeature;
 import io.coordkit.txn.Codec;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.time.OffsetDateTime;
 import java.time.ZoneId;
 import java.time.ZonedDateTime;
@@ -22,7 +24,15 @@ import tools.jackson.databind.json.JsonMapper;
 class TimeZonesTest {
     private static final ZonedDateTime EVENING = ZonedDateTime.parse("2030-06-10T18:00-07:00[America/Los_Angeles]");
 
+    private static final String SENT = "2030-06-10T18:00:00-07:00";
+
     record Visit(ZonedDateTime at) {}
+
+    record LocalVisit(
+            @JsonFormat(without = JsonFormat.Feature.ADJUST_DATES_TO_CONTEXT_TIME_ZONE)
+            ZonedDateTime at) {}
+
+    record Note(String at) {}
 
     record Payment(OffsetDateTime paidAt) {}
 
@@ -66,6 +76,49 @@ class TimeZonesTest {
                 }))
                 .containsOnlyOnce("property 'at'")
                 .contains("WARN", "not its time zone", "property 'paidAt'");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anOffsetThatTheMapperWouldConvert_isNamedOnce(Jackson jackson) {
+        Codec<Visit> visits = withOwnMapper(jackson, Visit.class);
+
+        assertThat(logOf(() -> {
+                    read(visits, "2030-06-11T01:00:00Z");
+                    read(visits, "2030-06-11T01:00:00+00:00");
+                    read(jackson.newCodec(Visit.class), SENT);
+                    read(withOwnMapper(jackson, LocalVisit.class), SENT);
+                    read(withOwnMapper(jackson, Note.class), SENT);
+                }))
+                .isEmpty();
+        assertThat(logOf(() -> {
+                    read(visits, SENT);
+                    read(visits, SENT);
+                }))
+                .containsOnlyOnce("WARN")
+                .contains("Visit", "UTC", "withMapperTimeZone")
+                .doesNotContain("2030");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void withTheMappersTimeZone_aTimeArrivesInUtc_fromTheSameBytes(Jackson jackson) {
+        Codec<Visit> codec = jackson == Jackson.TWO
+                ? Jackson2Codecs.of(Jackson2Codecs.withMapperTimeZone(mapperOfJackson2()), Visit.class)
+                : JacksonCodecs.of(JacksonCodecs.withMapperTimeZone(new JsonMapper()), Visit.class);
+
+        assertThat(logOf(() ->
+                        assertThat(read(codec, SENT).at().toOffsetDateTime()).hasToString("2030-06-11T01:00Z")))
+                .isEmpty();
+        assertThat(codec.write(new Visit(EVENING))).asString(UTF_8).contains(SENT);
+    }
+
+    private static <T> T read(Codec<T> codec, String time) {
+        try {
+            return codec.read(("{\"at\":\"" + time + "\"}").getBytes(UTF_8));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     @Test
