@@ -8,15 +8,13 @@ import java.util.Optional;
  * show these texts. Neither text ends with a full stop.
  *
  * @param problem names the steps of the open sagas, and how they differ from those that are registered
+ * @param isStuck false if the service of these sagas may just be stopped, and nothing is late because of that
  */
-public record MissingDefinition(String name, int version, long sagas, String problem, String remedy) {
+public record MissingDefinition(String name, int version, long sagas, String problem, String remedy, boolean isStuck) {
 
     /** An admin that can compare the open sagas with the running processes. */
     public interface Source {
         List<MissingDefinition> missingDefinitions();
-
-        /** Whether any running process has registered a definition. */
-        boolean hasProcesses();
     }
 
     /** The details of one saga. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaState;
+import io.coordkit.saga.SagaStep;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.Codec;
@@ -14,6 +15,7 @@ import io.coordkit.txn.spi.TryReply;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -102,6 +104,32 @@ class SagaProcessAdviceTest extends SagaOperator {
         assertThat(ctl("doctor").out()).doesNotContain("cannot continue");
         assertThat(provider.paid).hasValue(15);
         assertThat(booked()).isEqualTo(10);
+    }
+
+    @Test
+    void sleepingSagaOfAStoppedService_passesAStrictDoctor_untilItIsStuck() throws SQLException {
+        SagaStep<String, Void> sleep = SagaStep.sleep("wait", DAY);
+        start(order.step(sleep));
+        TxnShop.await("the sleep", () -> show().waitsFor().isPresent());
+        sagas.close();
+        doctor().exits(ExitCode.DONE);
+
+        sagas = open(ledger)
+                .register(Saga.named("other-service", 1, Codec.text()).step(sleep));
+        doctor().exits(ExitCode.DONE).has("ok", "definitions", "version 1 of 'order'");
+
+        byHand("UPDATE coordkit_saga SET due_ms = due_ms - " + DAY.toMillis());
+        doctor().exits(ExitCode.FAILED).has("warning", "definitions", "cannot continue");
+        byHand("UPDATE coordkit_saga SET due_ms = due_ms + " + DAY.toMillis());
+
+        Saga<String> next = Saga.named("order", 2, Codec.text()).step(sleep);
+        assertThat(sagas.register(next).start(next, "p", "").isNew()).isTrue();
+        doctor().exits(ExitCode.FAILED).has("warning", "definitions", "cannot continue", "version 1 of 'order'");
+    }
+
+    private DoctorRun doctor() {
+        String url = pool.getJdbcUrl() + "&sessionVariables=wait_timeout=300";
+        return DoctorRun.of(Map.of("coordkit.sagas.database", url), "--strict");
     }
 
     /** The statements commit together with the start, so they come before any call. */

@@ -21,9 +21,9 @@ final class OpenDefinitions {
     private final List<Definition> here;
     private final Set<String> living;
 
-    private record Definition(String name, int version, String key, StepList steps, long sagas) {
+    private record Definition(String name, int version, String key, StepList steps, long sagas, long waiting) {
         Definition plus(Definition other) {
-            return new Definition(name, version, key, steps, sagas + other.sagas);
+            return new Definition(name, version, key, steps, sagas + other.sagas, waiting + other.waiting);
         }
 
         boolean hasVersionOf(Definition other) {
@@ -45,15 +45,16 @@ final class OpenDefinitions {
                 String key = row.start.plan();
                 open.merge(
                         key,
-                        new Definition(row.name(), row.version(), key, row.start.steps(), count.open()),
+                        new Definition(
+                                row.name(), row.version(), key, row.start.steps(), count.open(), count.waiting()),
                         Definition::plus);
             }
         }
         return new OpenDefinitions(
                 List.copyOf(open.values()),
                 plans.stream()
-                        .map(plan ->
-                                new Definition(plan.saga().name(), plan.saga().version(), plan.key(), plan.steps(), 0))
+                        .map(plan -> new Definition(
+                                plan.saga().name(), plan.saga().version(), plan.key(), plan.steps(), 0, 0))
                         .toList(),
                 store.processes().livingPlans(sql));
     }
@@ -107,7 +108,14 @@ final class OpenDefinitions {
                 ? keepBoth(lost)
                 : "Start a process that registers exactly these steps as version " + lost.version()
                         + ", in saga(...) or as a Spring bean. If another definition has that version now, register both";
-        return new MissingDefinition(lost.name(), lost.version(), lost.sagas(), problem, remedy);
+        return new MissingDefinition(lost.name(), lost.version(), lost.sagas(), problem, remedy, isStuck(lost));
+    }
+
+    /** Several services may share the tables, so a running process does not prove that the saga's service runs. */
+    private boolean isStuck(Definition lost) {
+        boolean isServiceRunning = Stream.concat(here.stream(), open.stream())
+                .anyMatch(other -> other.name().equals(lost.name()) && !isMissing(other));
+        return isServiceRunning || (!living.isEmpty() && lost.waiting() < lost.sagas());
     }
 
     /** A new version number alone would strand the sagas that have already started with the changed steps. */

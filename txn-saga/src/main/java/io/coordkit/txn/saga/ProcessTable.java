@@ -8,6 +8,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.stream.Collectors;
 
 /**
  * The leases of the processes that run sagas, by the database's clock. One lease covers all sagas of a process. So a
@@ -18,6 +19,8 @@ final class ProcessTable {
 
     /** The beginning of the owner in a row that records a planned close. */
     private static final String CLOSED = "closed:";
+
+    private static final String NO_PLAN = "-";
 
     private static final Duration CLOSE_MEMORY = Duration.ofDays(7);
 
@@ -53,7 +56,7 @@ final class ProcessTable {
     /** @param ownsSagas true if steps still hang. Their rows may be locked, so the close is recorded here */
     int leave(Statements sql, String owner, boolean ownsSagas) throws SQLException {
         if (ownsSagas) {
-            renew(sql, CLOSED + owner, Set.of("-"), CLOSE_MEMORY);
+            renew(sql, CLOSED + owner, Set.of(NO_PLAN), CLOSE_MEMORY);
         }
         return sql.update("DELETE FROM " + table + " WHERE owner = ?", owner);
     }
@@ -68,7 +71,9 @@ final class ProcessTable {
 
     /** The plans that some process can run. */
     Set<String> livingPlans(Statements sql) throws SQLException {
-        return living(sql, "plan");
+        return living(sql, "plan").stream()
+                .filter(plan -> !plan.equals(NO_PLAN))
+                .collect(Collectors.toSet());
     }
 
     private Set<String> living(Statements sql, String column) throws SQLException {

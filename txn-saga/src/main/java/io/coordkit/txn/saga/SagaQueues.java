@@ -210,8 +210,13 @@ final class SagaQueues {
         return "queue = '" + queue + "' AND due_ms < " + now + " - ?";
     }
 
-    /** The open sagas of one plan, with the id of one of them. */
-    record Count(String name, int version, String plan, long open, long needingAttention, String example) {}
+    /**
+     * The open sagas of one plan, with the id of one of them.
+     *
+     * @param waiting how many only wait for a time or a signal
+     */
+    record Count(
+            String name, int version, String plan, long open, long needingAttention, long waiting, String example) {}
 
     List<Count> countOpen(Statements sql) throws SQLException {
         return sql.list(
@@ -221,8 +226,10 @@ final class SagaQueues {
                         row.getString(3),
                         row.getLong(4),
                         row.getLong(5),
-                        row.getString(6)),
-                "SELECT name, version, plan, COUNT(*), COUNT(attention_ms), MIN(id) FROM " + table + " WHERE " + OPEN
+                        row.getLong(6),
+                        row.getString(7)),
+                "SELECT name, version, plan, COUNT(*), COUNT(attention_ms), COUNT(CASE WHEN owner = '' AND attention_ms"
+                        + " IS NULL AND due_ms > " + now + " THEN 1 END), MIN(id) FROM " + table + " WHERE " + OPEN
                         + " GROUP BY name, version, plan ORDER BY name, version");
     }
 }

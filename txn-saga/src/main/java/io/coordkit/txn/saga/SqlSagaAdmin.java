@@ -163,11 +163,6 @@ final class SqlSagaAdmin implements SagaAdmin, AttentionCause.Source, MissingDef
         return definitions().missing();
     }
 
-    @Override
-    public boolean hasProcesses() {
-        return !store.call(store.processes()::livingPlans).isEmpty();
-    }
-
     OpenDefinitions definitions() {
         return store.call(sql -> OpenDefinitions.read(sql, store, plans.values()));
     }

@@ -107,15 +107,15 @@ final class TableChecks {
         SqlSagas.Builder sagas = SqlSagas.builder(DatabaseChecks.source(store, list.timeout()));
         schema.ifPresent(sagas::schema);
         try (SagaAdmin admin = sagas.openAdmin()) {
-            MissingDefinition.Source source = (MissingDefinition.Source) admin;
-            if (!source.hasProcesses()) { // doctor may run before the application starts
-                list.ok("No process runs sagas now, so there are no definitions to compare");
-                return;
-            }
-            for (MissingDefinition missing : source.missingDefinitions()) {
-                list.warn(
-                        "Open sagas cannot continue (" + missing.sagas() + "). " + missing.problem(),
-                        missing.remedy() + ". " + Runbook.MISSING_DEFINITION.see());
+            for (MissingDefinition missing : ((MissingDefinition.Source) admin).missingDefinitions()) {
+                if (missing.isStuck()) {
+                    list.warn(
+                            "Open sagas cannot continue (" + missing.sagas() + "). " + missing.problem(),
+                            missing.remedy() + ". " + Runbook.MISSING_DEFINITION.see());
+                } else { // doctor may run before the application starts
+                    list.ok("Open sagas wait for their service to start (" + missing.sagas() + "). "
+                            + missing.problem());
+                }
             }
         }
     }
