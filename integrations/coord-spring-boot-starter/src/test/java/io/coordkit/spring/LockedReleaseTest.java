@@ -12,9 +12,11 @@ import io.coordkit.lock.memory.MemoryLocks;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.testkit.Patiently;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterAll;
@@ -26,7 +28,10 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.TransactionTemplate;
 import reactor.core.publisher.Mono;
+import reactor.core.scheduler.Scheduler;
+import reactor.core.scheduler.Schedulers;
 
 /** A {@link Locked} call waits for the store to free its lock, but for a second at most. */
 class LockedReleaseTest {
@@ -73,6 +78,11 @@ class LockedReleaseTest {
         }
 
         @Locked("#{#name}")
+        public CompletableFuture<String> later(String name, CompletableFuture<String> work) {
+            return work;
+        }
+
+        @Locked("#{#name}")
         public Mono<String> mono(String name, Mono<String> result) {
             return result;
         }
@@ -95,6 +105,48 @@ class LockedReleaseTest {
                         .hasMessage("sold out");
         }
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isBetween(Duration.ofSeconds(1), Duration.ofSeconds(5));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"later future", "later mono"})
+    void callbacks_runOnTheThreadThatEndsTheWork_afterTheRelease(String kind) {
+        long start = System.nanoTime();
+        assertThat(threadOfCallback(kind, end -> new Thread(end, "worker").start()))
+                .isEqualTo("worker");
+        assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
+    }
+
+    @Test
+    void anEventLoop_doesNotWaitForTheRelease() {
+        Scheduler loop = Schedulers.newSingle("loop");
+        try {
+            assertThat(threadOfCallback("loop", loop::schedule)).doesNotStartWith("loop");
+        } finally {
+            loop.dispose();
+        }
+    }
+
+    @Test
+    void aTransactionThatEndsTheWork_doesNotWaitForTheRelease() {
+        TransactionTemplate transaction =
+                new TransactionTemplate(new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
+        assertThat(threadOfCallback("transaction", end -> transaction.executeWithoutResult(status -> end.run())))
+                .isNotEqualTo(Thread.currentThread().getName());
+    }
+
+    /** Ends the work of a locked method on the executor, and returns the thread on which the caller's callback runs. */
+    private static String threadOfCallback(String kind, Executor executor) {
+        Orders orders = application.bean(Orders.class);
+        CompletableFuture<String> work = new CompletableFuture<>();
+        CompletableFuture<String> result = kind.endsWith("mono")
+                ? orders.mono(kind, Mono.fromFuture(work)).flux().last().toFuture()
+                : orders.later(kind, work);
+        CompletableFuture<String> thread =
+                result.thenApply(placed -> Thread.currentThread().getName());
+        Patiently.await("the start of the work", MAX_WAIT, () -> work.getNumberOfDependents() > 0);
+        executor.execute(() -> work.complete("placed"));
+        Patiently.await("the callback", MAX_WAIT, thread::isDone); // a thread in join could run the callback itself
+        return thread.join();
     }
 
     @Test

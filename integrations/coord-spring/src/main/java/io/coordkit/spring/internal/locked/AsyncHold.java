@@ -3,6 +3,7 @@ package io.coordkit.spring.internal.locked;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockLostException;
 import io.coordkit.lock.internal.AwaitedRelease;
+import io.coordkit.spring.internal.transaction.CallerTransaction;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -54,10 +55,26 @@ final class AsyncHold implements AutoCloseable {
         }
     }
 
-    /** Closes the holds. The future completes when the store has freed the lock, or after a second. */
+    /**
+     * Closes the holds. The future completes when the store has freed the lock, or after a second. If possible, the
+     * current thread waits for that, so that the caller's callbacks see the thread-local values of the work.
+     */
     CompletableFuture<Void> release() {
         given.close();
-        return AwaitedRelease.releaseAsync(kept);
+        if (!mayWait()) {
+            return AwaitedRelease.releaseAsync(kept);
+        }
+        AwaitedRelease.release(kept);
+        return CompletableFuture.completedFuture(null);
+    }
+
+    /**
+     * The release may need the connection of the thread's transaction, or the thread itself if it is the event loop of
+     * the store's client. Libraries run their event loops on subclasses of {@link Thread}, unlike ordinary executors.
+     */
+    private static boolean mayWait() {
+        return Thread.class.getModule().equals(Thread.currentThread().getClass().getModule())
+                && !(ThreadHolds.HAS_TRANSACTIONS && CallerTransaction.isOpen());
     }
 
     @Override
