@@ -17,6 +17,7 @@ import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
@@ -58,6 +59,11 @@ class LifecycleConfiguration {
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static ApplicationWork coordkitWork(ConfigurableListableBeanFactory beans) {
         return new ApplicationWork(beans);
+    }
+
+    @Bean
+    static KeepAliveWarning coordkitKeepAliveWarning(ApplicationContext context, ApplicationWork work) {
+        return new KeepAliveWarning(context, work);
     }
 
     @Bean(HookBean.NAME)
