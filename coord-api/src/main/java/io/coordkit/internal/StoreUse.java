@@ -48,6 +48,11 @@ public record StoreUse(String part, String address, String data) {
                 part, address, prefix.map(name -> "key prefix " + name).orElse("no key prefix"));
     }
 
+    /** Whether the store is a SQL database. */
+    public boolean hasTables() {
+        return data.startsWith("table");
+    }
+
     @Override
     public String toString() {
         return part + ": " + address + (data.isEmpty() ? "" : ", " + data);

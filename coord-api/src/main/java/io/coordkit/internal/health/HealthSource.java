@@ -14,6 +14,11 @@ public interface HealthSource {
      */
     List<String> problems();
 
+    /** Whether the current {@link #problems} end by themselves when the part's store is back. */
+    default boolean recoversWithStore() {
+        return false;
+    }
+
     /** Returns the problems of an object. One that is no health source has none. */
     static List<String> problemsOf(@Nullable Object part) {
         return part instanceof HealthSource source ? source.problems() : List.of();

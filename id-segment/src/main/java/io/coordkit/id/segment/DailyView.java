@@ -34,6 +34,11 @@ record DailyView(String tag, long counterLimit, Supplier<IdView> today, Runnable
     }
 
     @Override
+    public boolean recoversWithStore() {
+        return today.get().recoversWithStore();
+    }
+
+    @Override
     public List<RangeCounter> counters() {
         IdView day = today.get();
         return day.counters().stream()

@@ -30,6 +30,11 @@ record SegmentView(String tag, Supplier<List<RangeCounter>> store, Optional<Segm
     }
 
     @Override
+    public boolean recoversWithStore() {
+        return true;
+    }
+
+    @Override
     public List<RangeCounter> counters() {
         return store.get();
     }

@@ -45,6 +45,11 @@ record SnowflakeView(
     }
 
     @Override
+    public boolean recoversWithStore() {
+        return renewer.filter(running -> running.number().needsRestart()).isEmpty();
+    }
+
+    @Override
     public Optional<Layout> layout() {
         SnowflakeLayout bits = options.layout();
         return Optional.of(new Layout(bits.toString(), options.expiresAt()));

@@ -161,6 +161,19 @@ final class WorkerNumber implements DelayedClaims.LeaseState {
         }
     }
 
+    /** Whether no store can help, because a fixed number is lost, or the layout has no timestamps left. */
+    boolean needsRestart() {
+        if (isLost()) {
+            return isFixed();
+        }
+        try {
+            delayedClaims.requireReservedTime();
+            return false;
+        } catch (IdUnavailableException e) {
+            return e.kind() == Kind.NOT_CONFIGURED;
+        }
+    }
+
     /** Renews the lease, and returns the new window. Throws as {@link WorkerLease#renew}. */
     WorkerWindow renew() {
         long before = ticker.getAsLong();

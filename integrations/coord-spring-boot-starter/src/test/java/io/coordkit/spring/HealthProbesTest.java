@@ -28,6 +28,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.context.ApplicationContext;
 import org.springframework.context.ConfigurableApplicationContext;
 
@@ -35,6 +36,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 @Tag("slow")
 class HealthProbesTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
+    private static final String NO_DATABASE_CHECK = "management.health.db.enabled=false";
 
     private final HttpClient client = HttpClient.newHttpClient();
     private final ApplicationContextRunner runner =
@@ -56,19 +58,25 @@ class HealthProbesTest {
                         "management.endpoint.health.probes.enabled=true",
                         "management.endpoint.health.group.readiness.include=readinessState,coordkit",
                         "coordkit.locks.uri=" + url,
-                        "coordkit.locks.ttl=3s",
-                        "coordkit.ids.order.type=snowflake",
-                        "coordkit.ids.order.worker-store=" + url,
-                        "coordkit.ids.order.window=2s",
-                        "coordkit.ids.order.patience=1m",
-                        "coordkit.ids.invoice.type=segment",
-                        "coordkit.ids.invoice.store=" + url,
-                        "coordkit.ids.invoice.daily-digits=6",
-                        "coordkit.ids.invoice.patience=100ms",
-                        "coordkit.tcc.log=" + url,
-                        "coordkit.tcc.name=checkout",
-                        "coordkit.tcc.lease=2s")
+                        "coordkit.locks.ttl=3s")
+                .properties(idsAndTccOn(url))
                 .run();
+    }
+
+    private static String[] idsAndTccOn(String url) {
+        return new String[] {
+            "coordkit.ids.order.type=snowflake",
+            "coordkit.ids.order.worker-store=" + url,
+            "coordkit.ids.order.window=2s",
+            "coordkit.ids.order.patience=1m",
+            "coordkit.ids.invoice.type=segment",
+            "coordkit.ids.invoice.store=" + url,
+            "coordkit.ids.invoice.daily-digits=6",
+            "coordkit.ids.invoice.patience=100ms",
+            "coordkit.tcc.log=" + url,
+            "coordkit.tcc.name=checkout",
+            "coordkit.tcc.lease=2s"
+        };
     }
 
     private HttpResponse<String> get(ApplicationContext application, String group) {
@@ -104,6 +112,36 @@ class HealthProbesTest {
     }
 
     @Test
+    void withoutBootsDatabaseCheck_anOutageIsOnlyADetail_unlessAGroupIncludesCoordkit() {
+        try (PostgreSqlServer server = PostgreSqlServer.start()) {
+            String url = server.createDatabase("shop");
+            runner.withPropertyValues(idsAndTccOn(url)).run(context -> {
+                PartsHealth health = context.getBean(PartsHealth.class);
+                server.kill9();
+                assertThatThrownBy(context.getBean("invoiceIds", IdGenerator.class)::next)
+                        .isInstanceOf(IdUnavailableException.class);
+                awaitTexts(health::check, "Ids 'order'", "Ids 'invoice", "Coordinator '");
+                assertThat(health.check().isUp()).isFalse();
+
+                TestPropertyValues.of(NO_DATABASE_CHECK).applyTo(context);
+                assertThat(health.check().isUp()).isTrue();
+                assertThat(health.check().details()).containsKey("problems");
+
+                TestPropertyValues.of("management.endpoint.health.group.readiness.include=ping, coordkit")
+                        .applyTo(context);
+                assertThat(health.check().isUp()).isFalse();
+                TestPropertyValues.of("management.endpoint.health.group.readiness.include=ping")
+                        .applyTo(context);
+                assertThat(health.check().isUp()).isTrue();
+                TestPropertyValues.of("management.endpoint.health.group.stores.include[0]=coordkit")
+                        .applyTo(context);
+                assertThat(health.check().isUp()).isFalse();
+                server.restart();
+            });
+        }
+    }
+
+    @Test
     void replacedCoordinators_areReportedWithTheRemedy_alsoInTheApplicationsOwnKit() {
         String log = Servers.shared()
                 .h2()
@@ -115,23 +153,30 @@ class HealthProbesTest {
                 "coordkit.two-phase.log", log,
                 "coordkit.two-phase.name", "transfers",
                 "coordkit.two-phase.lease", "1s"));
-        runner.withBean(Coordkit.class, () -> Coordkit.open(config)).run(context -> {
-            Coordkit twin = Coordkit.open(config);
-            try (twin) {
-                awaitTexts(context.getBean(PartsHealth.class)::check, "'checkout/", "'transfers/", "its own name");
-            }
-        });
+        runner.withPropertyValues(NO_DATABASE_CHECK)
+                .withBean(Coordkit.class, () -> Coordkit.open(config))
+                .run(context -> {
+                    Coordkit twin = Coordkit.open(config);
+                    try (twin) {
+                        awaitTexts(
+                                context.getBean(PartsHealth.class)::check, "'checkout/", "'transfers/", "its own name");
+                        assertThat(context.getBean(PartsHealth.class).check().isUp())
+                                .isFalse();
+                    }
+                });
     }
 
     @Test
     void refusedLockStore_isReportedWithTheRemedy_untilItIsCorrected() {
         try (RedisServer redis = RedisServer.start("--maxmemory", "100mb", "--maxmemory-policy", "allkeys-lru")) {
             redis.kill9();
-            runner.withPropertyValues("coordkit.locks.uri=" + redis.uri(), "coordkit.locks.lazy=true")
+            runner.withPropertyValues(
+                            "coordkit.locks.uri=" + redis.uri(), "coordkit.locks.lazy=true", NO_DATABASE_CHECK)
                     .run(context -> {
                         PartsHealth health = context.getBean(PartsHealth.class);
                         redis.restart();
                         awaitTexts(health::check, "Locks: ", "noeviction");
+                        assertThat(health.check().isUp()).isFalse();
 
                         redis.command("CONFIG", "SET", "maxmemory-policy", "noeviction");
                         Patiently.await("health", TIMEOUT, () -> health.check().isUp());

@@ -110,8 +110,9 @@ public class CoordkitAutoConfiguration {
     /** The starters show it in the health of the application. */
     @Bean
     @ConditionalOnCoordkit
-    PartsHealth coordkitPartsHealth(ConfigurableListableBeanFactory beans) {
-        return new PartsHealth(beans);
+    PartsHealth coordkitPartsHealth(
+            ConfigurableListableBeanFactory beans, ConfigurableEnvironment environment, CoordkitParts parts) {
+        return new PartsHealth(beans, environment, parts.stores()::all);
     }
 
     @Bean
@@ -138,7 +139,9 @@ public class CoordkitAutoConfiguration {
     Coordkit coordkitAllParts(ConfigurableListableBeanFactory beans) {
         Coordkit.Builder kit = Coordkit.builder();
         beans.getBeanProvider(LockClient.class).ifUnique(kit::locks);
-        beans.getBeanProvider(IdGenerator.class).forEach(kit::ids);
+        beans.getBeanProvider(IdGenerator.class).stream()
+                .filter(ids -> ids.tag() != null) // a mock has no tag
+                .forEach(kit::ids);
         beans.getBeanProvider(Tcc.class).ifUnique(kit::tcc);
         beans.getBeanProvider(TwoPhase.class).ifUnique(kit::twoPhase);
         beans.getBeanProvider(Sagas.class).ifUnique(kit::sagas);

@@ -24,6 +24,11 @@ record TwoPhaseAdmin(TxnAdmin log, XaAccess databases) implements TxnAdmin, TxnO
     }
 
     @Override
+    public boolean recoversWithStore() {
+        return log instanceof HealthSource source && source.recoversWithStore();
+    }
+
+    @Override
     public TxnOperatorView operatorView() {
         return ((TxnOperatorView.Source) log).operatorView().with(databases);
     }

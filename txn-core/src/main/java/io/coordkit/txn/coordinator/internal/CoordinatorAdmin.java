@@ -63,6 +63,11 @@ final class CoordinatorAdmin implements TxnAdmin, TxnOperatorView.Source, Branch
         return runtime.membership().problem().stream().toList();
     }
 
+    @Override
+    public boolean recoversWithStore() {
+        return !runtime.membership().isReplaced();
+    }
+
     private <T> T ask(Supplier<T> question) {
         return runtime.threads().askLog(question);
     }
