@@ -62,14 +62,14 @@ final class UnfinishedWork {
                         .unfinished(MOST_OF_A_KIND)
                         .forEach(
                                 txn -> open.add("transaction '" + txn.gid() + "' is " + txn.state() + why(txn.note())));
-            } else if (part instanceof Sagas sagas) {
+            } else if (part instanceof Sagas sagas && sagas.admin() != null) { // a mock has no admin
                 busy(sagas.admin())
                         .forEach(saga -> open.add("saga '" + saga.id() + "' is " + saga.state()
                                 + saga.step()
                                         .map(step -> " at step '" + step + "'")
                                         .orElse("")
                                 + why(saga.lastError())));
-            } else if (part instanceof Outbox outbox) {
+            } else if (part instanceof Outbox outbox && outbox.admin() != null) {
                 outbox.admin().backlogs().forEach(backlog -> open.add(describe(outbox.admin(), backlog)));
             }
         }

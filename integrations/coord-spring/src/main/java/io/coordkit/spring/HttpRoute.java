@@ -7,6 +7,7 @@ import io.coordkit.internal.assembly.PartSettings;
 import io.coordkit.internal.assembly.ServiceDescription;
 import io.coordkit.outbox.Destination;
 import io.coordkit.saga.spi.SagaEndpoint;
+import io.coordkit.spring.internal.MockedBeans;
 import io.coordkit.spring.internal.participant.ServedParticipants;
 import io.coordkit.txn.TxnService;
 import io.coordkit.txn.http.HttpAccess;
@@ -114,8 +115,8 @@ final class HttpRoute extends FilterRegistrationBean<Filter> implements SmartIni
                 new PartSettings(ServiceDescription.of(SettingSource.read(beans.getBean(Environment.class))));
         for (PartKey<? extends TxnService> part : List.of(PartKey.TCC, PartKey.TWO_PHASE)) {
             beans.getBeanProvider(part.type())
-                    .ifUnique(coordinator ->
-                            homes.merge(settings.home(part.name()), coordinator.inquiries(), NamedLogs::either));
+                    .ifUnique(coordinator -> homes.merge(
+                            settings.home(part.name()), MockedBeans.inquiries(coordinator), NamedLogs::either));
         }
         ServedBeans more = new ServedBeans(beans, properties);
         Map<String, SagaEndpoint> ofSagas = more.sagaParticipants();

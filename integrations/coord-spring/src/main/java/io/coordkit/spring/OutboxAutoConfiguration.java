@@ -7,6 +7,7 @@ import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.outbox.OutboxAdmin;
 import io.coordkit.spring.internal.CallTraces;
+import io.coordkit.spring.internal.MockedBeans;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -80,7 +81,8 @@ public final class OutboxAutoConfiguration {
     @ConditionalOnSingleCandidate(Outbox.class)
     Inbox coordkitInbox(Outbox outbox, Environment environment) {
         try {
-            return outbox.inbox(environment.getProperty("spring.application.name", "application"));
+            Inbox inbox = outbox.inbox(environment.getProperty("spring.application.name", "application"));
+            return MockedBeans.orPlaceholder(inbox, Inbox.class, "Outbox");
         } catch (IllegalArgumentException e) {
             throw new ConfigurationException(
                     "The receiver of the bean Inbox is spring.application.name, but " + e.getMessage()
@@ -93,6 +95,6 @@ public final class OutboxAutoConfiguration {
     @ConditionalOnMissingBean
     @ConditionalOnSingleCandidate(Outbox.class)
     OutboxAdmin coordkitOutboxAdmin(Outbox outbox) {
-        return outbox.admin();
+        return MockedBeans.orPlaceholder(outbox.admin(), OutboxAdmin.class, "Outbox");
     }
 }

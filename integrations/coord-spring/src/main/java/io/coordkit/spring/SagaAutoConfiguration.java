@@ -6,6 +6,7 @@ import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.Sagas;
 import io.coordkit.spring.internal.CallTraces;
+import io.coordkit.spring.internal.MockedBeans;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
@@ -61,6 +62,6 @@ public final class SagaAutoConfiguration {
     @ConditionalOnMissingBean
     @ConditionalOnSingleCandidate(Sagas.class)
     SagaAdmin coordkitSagaAdmin(Sagas sagas) {
-        return sagas.admin();
+        return MockedBeans.orPlaceholder(sagas.admin(), SagaAdmin.class, "Sagas");
     }
 }

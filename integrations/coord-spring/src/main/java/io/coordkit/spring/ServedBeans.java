@@ -62,7 +62,8 @@ record ServedBeans(BeanFactory beans, Binder properties) {
         static Map<String, SagaEndpoint> of(BeanFactory beans) {
             Map<String, SagaEndpoint> served = new TreeMap<>();
             for (GuardedSagaParticipant participant : beans.getBeanProvider(GuardedSagaParticipant.class)) {
-                if (served.put(participant.name(), participant) != null) {
+                boolean isMock = participant.name() == null;
+                if (!isMock && served.put(participant.name(), participant) != null) {
                     throw new ConfigurationException("Two beans of type GuardedSagaParticipant are the participant '"
                             + participant.name() + "'. Give each ParticipantType a name of its own");
                 }

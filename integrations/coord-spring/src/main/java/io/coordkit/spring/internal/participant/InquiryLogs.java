@@ -5,6 +5,7 @@ import io.coordkit.internal.assembly.PartProvider;
 import io.coordkit.internal.assembly.PartSettings;
 import io.coordkit.internal.assembly.Peer;
 import io.coordkit.spring.internal.BeanNames;
+import io.coordkit.spring.internal.MockedBeans;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.internal.NamedLogs;
@@ -41,15 +42,13 @@ final class InquiryLogs implements AutoCloseable {
         });
         if (hasTcc) {
             NamedLogs.addOwn(
-                    logs,
-                    settings.home("tcc"),
-                    beans.getBean(BeanNames.TCC, Tcc.class).inquiries());
+                    logs, settings.home("tcc"), MockedBeans.inquiries(beans.getBean(BeanNames.TCC, Tcc.class)));
         }
         if (beans.containsBean(BeanNames.TWO_PHASE)) {
             NamedLogs.addOwn(
                     logs,
                     settings.home("two-phase"),
-                    beans.getBean(BeanNames.TWO_PHASE, TwoPhase.class).inquiries());
+                    MockedBeans.inquiries(beans.getBean(BeanNames.TWO_PHASE, TwoPhase.class)));
         }
         if (logs.isEmpty()) {
             throw new ConfigurationException("The application has participants, but no transaction log that they can"
