@@ -3,6 +3,8 @@ package io.coordkit;
 import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.config.Settings;
+import io.coordkit.id.WorkerLeases;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 import javax.sql.DataSource;
@@ -62,6 +64,14 @@ class MissingModulesTest {
         }
         assertThatThrownBy(Coordkit.on(unused).set("coordkit.locks.uri", "etcd://localhost:1")::open)
                 .hasMessageContaining("io.coordkit:lock-etcd");
+    }
+
+    @Test
+    void workerStoreWithoutAnyModule_namesTheModule_andListsNoSchemes() {
+        assertThatThrownBy(() -> WorkerLeases.open("jdbc:h2:mem:unused", Settings.NONE))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContaining("Here you need io.coordkit:id-store-sql")
+                .hasMessageNotContaining("schemes");
     }
 
     @ParameterizedTest

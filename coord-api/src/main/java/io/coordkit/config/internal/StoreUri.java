@@ -99,8 +99,10 @@ public record StoreUri<P>(P provider, String text) {
             }
             known.addAll(schemes.apply(provider));
         }
-        String served = "The modules on the class path support the schemes " + known
-                + ". For other schemes, add one of the modules " + modules;
+        String served = known.isEmpty()
+                ? "Add one of the modules " + modules
+                : "The modules on the class path support the schemes " + known
+                        + ". For other schemes, add one of the modules " + modules;
         boolean isHost = !text.startsWith("//", scheme.length() + 1)
                 && !WITHOUT_SLASHES.contains(scheme)
                 && SpellingSuggestion.to(scheme, known).isEmpty();

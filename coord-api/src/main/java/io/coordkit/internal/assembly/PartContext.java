@@ -81,6 +81,11 @@ public final class PartContext {
         return service.stores;
     }
 
+    /** Returns true only once for all parts of a kit, so that they do not all log the same advice. */
+    public boolean isFirstToReport(String advice) {
+        return service.reported.add(advice);
+    }
+
     /** The user's setting for pools whose size cannot be read; 0 if there is none. */
     public int poolSize() {
         return CommonSetting.POOL_SIZE.find(new PartSettings(service).all()).orElse(0);

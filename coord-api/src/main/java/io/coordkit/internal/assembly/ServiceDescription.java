@@ -59,6 +59,9 @@ public final class ServiceDescription {
     /** The schemas of the first connection of {@link #database}, by its URL. */
     final Map<String, List<String>> searchPaths = new ConcurrentHashMap<>();
 
+    /** See {@link PartContext#isFirstToReport}. */
+    final Set<String> reported = ConcurrentHashMap.newKeySet();
+
     /** The keys lack {@link #PREFIX}. */
     final Map<String, Object> values = new TreeMap<>();
 

@@ -5,12 +5,15 @@ import io.coordkit.id.IdUnavailableException;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Claims positions for callers that have to wait, either for the next time unit or for a renewal of the worker number's
  * lease. A position is the time and the sequence number of an id. Thread-safe.
  */
 final class DelayedClaims {
+    private static final Logger log = LoggerFactory.getLogger(DelayedClaims.class);
     private static final long RECHECK_NANOS = 1_000_000;
 
     private final String tag;
@@ -58,9 +61,27 @@ final class DelayedClaims {
      * for which the second window leaves enough time. Until then, failed renewals are repeated and not reported.
      */
     void awaitFirst() {
+        explainLongWait();
         Duration twoWindows = options.window().multipliedBy(2);
         Duration renewalWithin = twoWindows.compareTo(maxWait) < 0 ? maxWait : twoWindows;
         clockWait.until(new PositionAvailable(0, 0, renewalWithin, renewalWithin), maxWait.plus(twoWindows));
+    }
+
+    /** Without this line, the start of the application looks like a hang. */
+    private void explainLongWait() {
+        lease.requireUsable();
+        IssueWindow window = positions.window();
+        Duration wait = Duration.ofNanos(window.nanosUntil(neededUnit(window, 0), ticker.getAsLong()));
+        if (wait.compareTo(layout.unit().plusSeconds(1)) > 0) {
+            log.info(
+                    "IDs '{}': the first ID waits {} s, until no earlier owner of worker ID {} can issue IDs any more."
+                            + " This is normal for a worker ID that the store has not seen before. The setting"
+                            + " coordkit.ids.{}.window determines the wait",
+                    tag,
+                    Math.round(wait.toMillis() / 1000.0),
+                    worker,
+                    tag);
+        }
     }
 
     /** As {@link IdPositions#claim}, but waits if no position is available now. */

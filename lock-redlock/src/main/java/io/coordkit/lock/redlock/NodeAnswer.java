@@ -51,8 +51,8 @@ sealed interface NodeAnswer {
     static String refusal(List<Object> reply) {
         return switch (code(reply)) {
             case 3 ->
-                "it is new or was restarted or flushed. It may have lost votes, so it does not vote for another "
-                        + Duration.ofMillis(number(reply, 1));
+                "it is new, restarted or flushed, and may have lost votes. So it does not vote for another "
+                        + (number(reply, 1) + 999) / 1000 + " s; coordkit.locks.max-ttl sets this wait";
             case 4 ->
                 "it was set up for " + text(reply, 2) + " nodes with a max TTL of "
                         + Duration.ofMillis(number(reply, 1));

@@ -41,7 +41,8 @@ class RedlockRestartTest {
         assertThat(refusalOfNewNodes())
                 .isInstanceOf(LockUnreachableException.class)
                 .hasMessageContaining("fewer than 3 of 5 nodes can vote")
-                .hasMessageContaining("does not vote for another PT")
+                .hasMessageFindingMatch("does not vote for another [1-7] s")
+                .hasMessageContaining("coordkit.locks.max-ttl")
                 .satisfies(refusal -> System.out.println("New nodes: " + refusal.getMessage()));
         client.mutex("first").acquire(MAX_WAIT).close();
         Duration took = ofNanos(System.nanoTime() - startedAt);
@@ -188,7 +189,7 @@ class RedlockRestartTest {
                     "the node answers",
                     MAX_WAIT,
                     () -> vote(backend, 0, keys, "a:1") instanceof NodeAnswer.Absent absent
-                            && absent.why().contains("does not vote for another PT"));
+                            && absent.why().contains("does not vote for another "));
         }
     }
 }

@@ -94,7 +94,7 @@ public final class GuardedSagaParticipantBuilder {
         record Found(Dialect dialect, QualifiedTable table) {}
         SqlClient client = new SqlClient(dataSource, "The participant's database", context);
         Found found = client.start(schema, (session, tables) -> {
-            session.dialect().lockWait(session).ifPresent(GuardedCalls::warnIfLong);
+            session.dialect().lockWait(session).ifPresent(wait -> GuardedCalls.warnIfLong(wait, client));
             return new Found(
                     session.dialect(), tables.ensure(session, SagaGuardTable.NAME, GuardedSagaParticipant.class));
         });

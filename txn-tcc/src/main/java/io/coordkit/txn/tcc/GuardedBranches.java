@@ -59,7 +59,7 @@ final class GuardedBranches implements ParticipantBranches {
         framework.requireSynchronous("Participant '" + runtime.name() + "'", steps, methods);
         ParticipantTables found = runtime.client().start(runtime.schema(), (session, tables) -> {
             TableState table = tables.open(session, TccGuardTable.NAME, GuardedParticipant.class);
-            session.dialect().lockWait(session).ifPresent(GuardedCalls::warnIfLong);
+            session.dialect().lockWait(session).ifPresent(wait -> GuardedCalls.warnIfLong(wait, runtime.client()));
             return new ParticipantTables(
                     TccGuardColumns.checked(session.dialect(), table, runtime.name(), codecs.hasResults()),
                     ClosedProcesses.open(session, tables, table));

@@ -57,7 +57,7 @@ public final class ConnectionBorrower {
     private static final Logger log = LoggerFactory.getLogger(ConnectionBorrower.class);
 
     private final DataSource source;
-    private final Object kit;
+    private final PartContext context;
     private final int setSize;
     private final Threads threads = Threads.ofOpener();
     private final ThreadPoolExecutor borrowers = pool("coordkit-sql-borrow", BORROWERS);
@@ -73,19 +73,20 @@ public final class ConnectionBorrower {
 
     ConnectionBorrower(DataSource source, PartContext context) {
         this.source = source;
-        this.kit = context.kit();
+        this.context = context;
         this.setSize = context.poolSize();
     }
 
     /** See {@link SpareConnections#join}. */
     Optional<SpareConnections.Share> joinSpare(KnownPool pool, ConnectionUse use) {
-        return SpareConnections.join(source, kit, threads, pool, use);
+        return SpareConnections.join(source, context.kit(), threads, pool, use);
     }
 
     /** The spare connection for statements that another client keeps, if this one may use it too. */
     @Nullable
     SpareConnection spareOfOthers() {
-        SpareKeeper keeper = SpareConnections.forStatements(source, kit).orElse(null);
+        SpareKeeper keeper =
+                SpareConnections.forStatements(source, context.kit()).orElse(null);
         if (keeper == null) {
             return null;
         }
@@ -93,6 +94,11 @@ public final class ConnectionBorrower {
             account = Optional.of(PoolAccount.of(keeper.pool()));
         }
         return keeper.spare();
+    }
+
+    /** See {@link PartContext#isFirstToReport}. Each data source gets its own advice. */
+    boolean isFirstToReport(String advice) {
+        return context.isFirstToReport(System.identityHashCode(source) + " " + advice);
     }
 
     public DataSource source() {

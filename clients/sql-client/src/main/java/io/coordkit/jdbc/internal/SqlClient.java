@@ -117,7 +117,7 @@ public final class SqlClient {
             String url = String.valueOf(session.connection().getMetaData().getURL());
             sameDatabase.add(url);
             String location = JdbcUrl.place(url);
-            session.dialect().requireDurable(session, location, log::warn);
+            session.dialect().requireDurable(session, location, this::warnOnce);
             Optional<String> chosen = schema.isPresent() ? schema : lostSchema(session);
             TableCatalog tables = chosen.isPresent()
                     ? TableCatalog.of(session, chosen)
@@ -126,6 +126,17 @@ public final class SqlClient {
             part.usesTables(url, tables.names());
             return result;
         });
+    }
+
+    private void warnOnce(String warning) {
+        if (isFirstToReport(warning)) {
+            log.warn(warning);
+        }
+    }
+
+    /** Returns true only once for all parts of a kit that use this data source. */
+    public boolean isFirstToReport(String advice) {
+        return connections.isFirstToReport(advice);
     }
 
     /**

@@ -292,14 +292,17 @@ public final class SqlExecutor {
             };
             return Optional.of(new Reserved(own, release, false));
         }
-        log.info(
-                "{} keeps no spare connection, because {}. Callers must not hold all connections of the pool while they"
-                        + " wait for Coordkit. See docs/production/pools.md",
-                database,
-                connections
-                        .knownPool()
-                        .map(pool -> "Coordkit may keep no more of a pool of " + pool.size())
-                        .orElse("the size of the pool is unknown (coordkit.pool-size gives it)"));
+        String reason = connections
+                .knownPool()
+                .map(pool -> "Coordkit may keep no more of a pool of " + pool.size())
+                .orElse("the size of the pool is unknown (coordkit.pool-size gives it)");
+        if (connections.isFirstToReport(reason)) {
+            log.info(
+                    "{} keeps no spare connection, because {}. Callers must not hold all connections of the pool while"
+                            + " they wait for Coordkit. See docs/production/pools.md",
+                    database,
+                    reason);
+        }
         return Optional.empty();
     }
 

@@ -2,6 +2,7 @@ package io.coordkit.txn.core.internal.participant;
 
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.jdbc.internal.pool.NoConnectionException;
 import io.coordkit.sql.SqlErrors;
@@ -49,8 +50,8 @@ public final class GuardedCalls {
      * Warns if the database waits long for a locked row. Coordinators repeat a call without an answer, and each
      * repeated call would block another thread.
      */
-    public static void warnIfLong(Dialect.LockWait wait) {
-        ifLong(wait).ifPresent(logger::warn);
+    public static void warnIfLong(Dialect.LockWait wait, SqlClient client) {
+        ifLong(wait).filter(client::isFirstToReport).ifPresent(logger::warn);
     }
 
     /** Returns the text of that warning; empty if the wait is short. */
