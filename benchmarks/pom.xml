@@ -130,6 +130,10 @@
     </dependency>
     <dependency>
       <groupId>io.coordkit</groupId>
+      <artifactId>lock-redlock</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.coordkit</groupId>
       <artifactId>lock-sql</artifactId>
     </dependency>
     <dependency>

@@ -42,11 +42,17 @@ record Comparison(String ours, String peers, Ratio ratio, String remark) {
     }
 
     static Comparison ofRounds(int threads, Workers coordkit, Workers peer, Duration round) throws Exception {
+        return ofBatches(threads, 1, coordkit, peer, round);
+    }
+
+    /** For programs that make {@code batch} calls each time, because one call is faster than reading the clock. */
+    static Comparison ofBatches(int threads, int batch, Workers coordkit, Workers peer, Duration round)
+            throws Exception {
         Map<String, List<Double>> rates =
                 Rounds.rates(threads, RateTable.programs(coordkit, PEER, peer), Rounds.scaled(round));
         List<Double> ours = Objects.requireNonNull(rates.get(RateTable.COORDKIT));
         List<Double> peers = Objects.requireNonNull(rates.get(PEER));
-        return new Comparison(perSecond(ours), perSecond(peers), Ratio.of(ours, peers), "");
+        return new Comparison(perSecond(ours, batch), perSecond(peers, batch), Ratio.of(ours, peers), "");
     }
 
     /** Compares times in milliseconds, one for each round. */
@@ -79,8 +85,8 @@ record Comparison(String ours, String peers, Ratio ratio, String remark) {
         return String.format(Locale.ROOT, ratio < 0.1 ? "%.3f" : "%.2f", ratio);
     }
 
-    private static String perSecond(List<Double> rates) {
-        return String.format(Locale.ROOT, "%,.0f/s", Rounds.median(rates));
+    private static String perSecond(List<Double> rates, int batch) {
+        return String.format(Locale.ROOT, "%,.0f/s", Rounds.median(rates) * batch);
     }
 
     private static String against(double ourMillis, double peersMillis) {

@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Measures the table of the README: Coordkit with its default settings beside one peer for each kind of work, without a
@@ -23,6 +24,11 @@ final class ReadmeTable {
                     "Redis, 8 threads with their own locks",
                     "Spring's `RedisLockRegistry`",
                     twice(RedisTable::besideSpring, 5)),
+            new Row(
+                    "Redlock",
+                    "Redlock on 3 servers, 8 threads with their own locks",
+                    "Redisson",
+                    twice(RedisTable::redlockBesideRedisson, 8)),
             new Row("OwnLocks", "PostgreSQL, 8 threads with their own locks", "ShedLock", twice(SqlTable::ownLocks, 5)),
             new Row(
                     "BusyLock",
@@ -34,6 +40,16 @@ final class ReadmeTable {
                     "etcd, 80 clients that compete for one lock",
                     "jetcd's `Lock`",
                     twice(EtcdTable::busyLock, 6)),
+            new Row(
+                    "Segment",
+                    "Segment IDs, 1 thread",
+                    "CosId",
+                    () -> new Results(IdTable.besideCosId(IdBenchmark::strict, IdBenchmark::cosIdChain), null)),
+            new Row(
+                    "Snowflake",
+                    "Snowflake IDs, 1 thread",
+                    "CosId",
+                    () -> new Results(IdTable.besideCosId(IdBenchmark::snowflake, IdBenchmark::cosIdSnowflake), null)),
             new Row(
                     "Seata",
                     "Try-Confirm-Cancel on PostgreSQL, over the network, 16 threads",
@@ -65,7 +81,8 @@ final class ReadmeTable {
         Comparison on(Network network, Duration warmUp) throws Exception;
     }
 
-    record Results(Comparison direct, Comparison delayed) {}
+    /** @param delayed null for work that uses no store */
+    record Results(Comparison direct, @Nullable Comparison delayed) {}
 
     private interface Measurements {
         Results run() throws Exception;
@@ -93,7 +110,7 @@ final class ReadmeTable {
                         .run());
     }
 
-    /** Measures the chosen rows, which takes 13 minutes for all. Prints each row as soon as it is measured. */
+    /** Measures the chosen rows, which takes about 15 minutes for all. Prints each row as soon as it is measured. */
     static ReadmeTable measure(Predicate<String> isChosen) {
         ReadmeTable table = new ReadmeTable();
         ROWS.stream().filter(row -> isChosen.test("ReadmeTable." + row.name())).forEach(table::measure);
@@ -103,14 +120,17 @@ final class ReadmeTable {
     private void measure(Row row) {
         try {
             Results results = row.measurements().run();
+            Comparison delayed = results.delayed();
             add(
                     summary,
                     row.work(),
                     row.peer(),
                     results.direct().summary(),
-                    results.delayed().summary());
+                    delayed == null ? "no store" : delayed.summary());
             add(details, row.work(), "none", results.direct().details());
-            add(details, "The same", "1 ms", results.delayed().details());
+            if (delayed != null) {
+                add(details, "The same", "1 ms", delayed.details());
+            }
         } catch (Exception e) {
             System.out.println("ReadmeTable." + row.name() + " has failed: " + e);
             failures.add(e);

@@ -54,7 +54,8 @@ final class RedisPeers implements AutoCloseable {
         return (name, held) -> lockAndUnlock(locks.mutex(name).asReentrantLock(), held);
     }
 
-    private RedissonClient redisson() {
+    /** A new client with Redisson's default settings. */
+    RedissonClient redisson() {
         Config config = new Config();
         config.useSingleServer().setAddress(uri);
         RedissonClient redisson = Redisson.create(config);
@@ -86,7 +87,7 @@ final class RedisPeers implements AutoCloseable {
     }
 
     @SuppressWarnings("LockNotBeforeTry") // nothing happens in between that could fail
-    private static void lockAndUnlock(Lock lock, Runnable held) {
+    static void lockAndUnlock(Lock lock, Runnable held) {
         lock.lock();
         held.run();
         lock.unlock();

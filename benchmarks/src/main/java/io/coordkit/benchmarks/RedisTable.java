@@ -1,6 +1,8 @@
 package io.coordkit.benchmarks;
 
 import io.coordkit.benchmarks.Rounds.Workers;
+import io.coordkit.lock.LockClient;
+import io.coordkit.lock.redlock.RedlockLocks;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -8,6 +10,8 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
+import org.redisson.api.RLock;
+import org.redisson.api.RedissonClient;
 import org.springframework.integration.redis.util.RedisLockRegistry.RedisLockType;
 
 /**
@@ -63,6 +67,27 @@ final class RedisTable {
         try (RedisPeers peers = new RedisPeers(network)) {
             Pair spring = peers.springIntegration(RedisLockType.SPIN_LOCK);
             return Comparison.ofOwnLocks(CONTENDERS, peers.coordkitOverLettuce(), spring, warmUp);
+        }
+    }
+
+    /**
+     * Eight threads with reentrant locks of their own, on three servers. Both sides use Redisson clients with default
+     * settings, have a watchdog, and wait for the release.
+     */
+    @SuppressWarnings("deprecation") // Redisson has no other implementation of Redlock
+    static Comparison redlockBesideRedisson(Network network, Duration warmUp) throws Exception {
+        try (RedisPeers first = new RedisPeers(network);
+                RedisPeers second = new RedisPeers(network);
+                RedisPeers third = new RedisPeers(network);
+                LockClient locks = RedlockLocks.using(List.of(first.redisson(), second.redisson(), third.redisson()))) {
+            List<RedissonClient> nodes = List.of(first.redisson(), second.redisson(), third.redisson());
+            Pair redisson = (name, held) -> RedisPeers.lockAndUnlock(
+                    new org.redisson.RedissonRedLock(nodes.stream()
+                            .map(node -> node.getLock("redisson:" + name))
+                            .toArray(RLock[]::new)),
+                    held);
+            locks.mutex("first").acquire(Duration.ofMinutes(1)).close(); // new servers do not vote for 30 s
+            return Comparison.ofOwnLocks(CONTENDERS, RedisPeers.reentrant(locks), redisson, warmUp);
         }
     }
 
