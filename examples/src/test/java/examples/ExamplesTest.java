@@ -3,6 +3,7 @@ package examples;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.testkit.TooLate;
+import io.coordkit.testkit.server.EtcdServer;
 import io.coordkit.testkit.server.RedisServer;
 import java.io.ByteArrayOutputStream;
 import java.io.PrintStream;
@@ -17,6 +18,23 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Isolated("replaces System.out")
 @Tag("slow")
 class ExamplesTest {
+
+    @Test
+    void facade() throws Throwable {
+        try (EtcdServer etcd = EtcdServer.start()) {
+            assertThat(printedBy(() -> Facade.main(new String[] {"etcd://" + etcd.address()})))
+                    .map(line -> line.replaceAll("(token|event) [1-9]\\d*", "$1"))
+                    .containsExactly(
+                            "Fencing token",
+                            "Order 1, event",
+                            "Committed[gid=order-1, value=sold]",
+                            "Committed[gid=transfer-1, value=moved]",
+                            "{name=book, free=4, held=0}",
+                            "{name=credit, free=0, held=0}",
+                            "{cents=30}",
+                            "{cents=170}");
+        }
+    }
 
     @Test
     void firstLock() throws Throwable {

@@ -16,20 +16,15 @@ class PagesTest {
     private static final Path README = Path.of("../README.md");
 
     @Test
-    void theProgramsOfTheReadme_areWhole_andHaveAtMostFiftyLines() throws IOException {
-        assertThat(matches("(?s)```java\n(import .*?)```", README))
-                .map(program -> "package examples;\n\n" + program)
-                .containsExactly(
-                        Files.readString(SOURCES.resolve("FirstLock.java")),
-                        Files.readString(SOURCES.resolve("FirstTransaction.java")))
-                .allSatisfy(program -> assertThat(program.lines()).hasSizeLessThanOrEqualTo(50));
+    void theSnippetsOfTheReadme_areCutFromTheFacadeExample() throws IOException {
+        String example = withoutIndentation(Files.readString(SOURCES.resolve("Facade.java")));
+        assertThat(matches("(?s)```java\n(.*?)```", README))
+                .isNotEmpty()
+                .allSatisfy(snippet -> assertThat(example).contains(withoutIndentation(snippet)));
     }
 
-    @Test
-    void theLockedMethodOfTheReadme_isThatOfTheExample() throws IOException {
-        assertThat(Path.of("spring/src/test/java/examples/manual/Prices.java"))
-                .content()
-                .contains(matches("(?s)```java\n(@Locked.*?)```", README).get(0).indent(4));
+    private static String withoutIndentation(String code) {
+        return code.replaceAll("(?m)^ +", "");
     }
 
     @Test

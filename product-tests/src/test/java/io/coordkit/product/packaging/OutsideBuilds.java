@@ -12,9 +12,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Builds and runs projects of users. They have their own local repository, so that artifacts on this machine neither
@@ -73,6 +75,41 @@ final class OutsideBuilds {
                     Files.delete(file);
                 }
             }
+        }
+    }
+
+    static String version() {
+        return Objects.requireNonNull(System.getProperty("coordkit.version"), "coordkit.version");
+    }
+
+    /** Copies the jars of this build to {@code WORK/repository}. */
+    static void publishTheBuild() throws IOException {
+        prepareLocalRepository();
+        publish("coordkit", ROOT.resolve("pom.xml"), null);
+        publish("coord-bom", ROOT.resolve("coord-bom/pom.xml"), null);
+        publishModules(ROOT);
+        for (String folder : List.of("clients", "id-stores", "integrations", "tools")) {
+            publishModules(ROOT.resolve(folder));
+        }
+    }
+
+    private static void publishModules(Path folder) throws IOException {
+        try (Stream<Path> modules = Files.list(folder)) {
+            for (Path home : modules.toList()) {
+                String module = home.getFileName().toString();
+                Path jar = home.resolve("target/" + module + "-" + version() + ".jar");
+                if (Files.exists(jar)) {
+                    publish(module, home.resolve("pom.xml"), jar);
+                }
+            }
+        }
+    }
+
+    private static void publish(String artifact, Path pom, @Nullable Path jar) throws IOException {
+        Path home = WORK.resolve("repository/io/coordkit/" + artifact + "/" + version());
+        copy(pom, home.resolve(artifact + "-" + version() + ".pom"));
+        if (jar != null) {
+            copy(jar, home.resolve(artifact + "-" + version() + ".jar"));
         }
     }
 

@@ -1,6 +1,5 @@
 package io.coordkit.product.packaging;
 
-import static io.coordkit.product.packaging.OutsideBuilds.ROOT;
 import static io.coordkit.product.packaging.OutsideBuilds.WORK;
 import static io.coordkit.product.packaging.OutsideBuilds.copy;
 import static io.coordkit.product.packaging.OutsideBuilds.run;
@@ -11,15 +10,12 @@ import io.coordkit.testkit.server.RedisServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -34,8 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  */
 @Tag("platform")
 class OutsideProjectIT {
-    private static final String VERSION =
-            Objects.requireNonNull(System.getProperty("coordkit.version"), "coordkit.version");
+    private static final String VERSION = OutsideBuilds.version();
     private static final Pattern ARTIFACT =
             Pattern.compile("(io\\.netty|io\\.grpc|com\\.google\\.protobuf):(?!netty-tcnative)[a-z0-9-]+:jar:"
                     + "(?:[a-z0-9_-]+:)?([0-9][^:]*):");
@@ -46,7 +41,7 @@ class OutsideProjectIT {
     @BeforeAll
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     static void buildTheProjects() throws Exception {
-        publishTheBuild();
+        OutsideBuilds.publishTheBuild();
         copyTheProjects();
         OutsideBuilds.maven(
                 directory,
@@ -57,28 +52,6 @@ class OutsideProjectIT {
                 "-DoutputFile=tree",
                 "dependency:build-classpath",
                 "-Dmdep.outputFile=classpath");
-    }
-
-    private static void publishTheBuild() throws IOException {
-        OutsideBuilds.prepareLocalRepository();
-        publish("coordkit", ROOT.resolve("pom.xml"), null);
-        publish("coord-bom", ROOT.resolve("coord-bom/pom.xml"), null);
-        publishModules(ROOT);
-        for (String folder : List.of("clients", "id-stores", "integrations", "tools")) {
-            publishModules(ROOT.resolve(folder));
-        }
-    }
-
-    private static void publishModules(Path folder) throws IOException {
-        try (Stream<Path> modules = Files.list(folder)) {
-            for (Path home : modules.toList()) {
-                String module = home.getFileName().toString();
-                Path jar = home.resolve("target/" + module + "-" + VERSION + ".jar");
-                if (Files.exists(jar)) {
-                    publish(module, home.resolve("pom.xml"), jar);
-                }
-            }
-        }
     }
 
     private static void copyTheProjects() throws IOException {
@@ -201,14 +174,6 @@ class OutsideProjectIT {
             return run(
                     project(project),
                     QuickJvm.command("-cp", "target/classes:" + classPath, "outside.Main", redis.uri()));
-        }
-    }
-
-    private static void publish(String artifact, Path pom, @Nullable Path jar) throws IOException {
-        Path home = WORK.resolve("repository/io/coordkit/" + artifact + "/" + VERSION);
-        copy(pom, home.resolve(artifact + "-" + VERSION + ".pom"));
-        if (jar != null) {
-            copy(jar, home.resolve(artifact + "-" + VERSION + ".jar"));
         }
     }
 }

@@ -202,9 +202,8 @@ class ReleaseIT {
     /** Saves the manual's first block in a language, with the version of the release and one more replacement. */
     private static void save(Path project, String language, String file, String text, String replacement)
             throws IOException {
-        String page = language.equals("java") ? "README.md" : "docs/start/install.md";
-        String block =
-                found("(?s)```" + language + "\n(.*?)```", ROOT.resolve(page)).get(0);
+        String block = found("(?s)```" + language + "\n(.*?)```", ROOT.resolve("docs/start/install.md"))
+                .get(0);
         Files.createDirectories(project.resolve(file).getParent());
         Files.writeString(
                 project.resolve(file),

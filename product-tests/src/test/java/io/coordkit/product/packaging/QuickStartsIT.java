@@ -1,0 +1,116 @@
+package io.coordkit.product.packaging;
+
+import static io.coordkit.product.packaging.OutsideBuilds.WORK;
+import static java.util.stream.Collectors.joining;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.coordkit.product.fixtures.Database;
+import io.coordkit.testkit.QuickJvm;
+import io.coordkit.testkit.server.EtcdServer;
+import io.coordkit.testkit.server.RedisServer;
+import io.coordkit.testkit.server.TestServer;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/**
+ * Takes each quick start from its guide, builds it outside the repository with only the dependencies of the guide, and
+ * runs it on empty servers. Only the servers' addresses are replaced. One Maven builds all projects.
+ */
+@Tag("platform")
+class QuickStartsIT {
+    private static final List<TestServer> SERVERS = new ArrayList<>();
+
+    @TempDir
+    private static Path directory;
+
+    static List<QuickStart> quickStarts() throws IOException {
+        List<QuickStart> all = new ArrayList<>();
+        for (String guide : List.of("locks.md", "ids.md", "transactions.md", "two-phase-commit.md")) {
+            all.addAll(QuickStart.of(guide));
+        }
+        return all;
+    }
+
+    @BeforeAll
+    @Timeout(value = 10, unit = TimeUnit.MINUTES)
+    static void buildTheProjects() throws Exception {
+        OutsideBuilds.publishTheBuild();
+        String modules = quickStarts().stream()
+                .map(each -> "<module>" + each.name() + "</module>")
+                .collect(joining("", "<modules>", "</modules>"));
+        Files.writeString(
+                directory.resolve("pom.xml"), outside("pom.xml").replaceFirst("(?s)<modules>.*</modules>", modules));
+        for (QuickStart each : quickStarts()) {
+            Path sources = Files.createDirectories(directory.resolve(each.name() + "/src/main/java"));
+            Files.writeString(sources.resolve(each.name() + ".java"), each.programOn(() -> newServerFor(each)));
+            Files.writeString(directory.resolve(each.name() + "/pom.xml"), pomOf(each));
+        }
+        OutsideBuilds.maven(
+                directory,
+                OutsideBuilds.version(),
+                WORK.resolve("repository"),
+                "compile",
+                "dependency:build-classpath",
+                "-Dmdep.outputFile=classpath");
+    }
+
+    /** The POM imports no BOM, so that the guide's block must be enough. */
+    private static String pomOf(QuickStart quickStart) throws IOException {
+        return outside("redis/pom.xml")
+                .replace("<artifactId>outside<", "<artifactId>" + quickStart.name() + "<")
+                .replaceFirst(
+                        "(?s)<dependencyManagement>.*</dependencies>",
+                        "<dependencies>" + quickStart.dependencies() + "</dependencies>");
+    }
+
+    private static String outside(String file) throws IOException {
+        return Files.readString(Path.of("src/test/outside", file));
+    }
+
+    private static String newServerFor(QuickStart quickStart) {
+        if (quickStart.program().contains("jdbc:")) {
+            return Database.POSTGRESQL.createUrl();
+        }
+        TestServer server = quickStart.program().contains("etcd:") ? EtcdServer.start() : RedisServer.start();
+        SERVERS.add(server);
+        return server.address();
+    }
+
+    @AfterAll
+    static void stopTheServers() {
+        SERVERS.forEach(TestServer::close);
+    }
+
+    @Test
+    void everyProgram_isPrintedWholeInAGuide() throws IOException {
+        assertThat(quickStarts()).allSatisfy(each -> assertThat(each.file()).hasContent(each.program()));
+        try (Stream<Path> files = Files.list(quickStarts().get(0).file().getParent())) {
+            assertThat(files).hasSameSizeAs(quickStarts());
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("quickStarts")
+    @Timeout(value = 5, unit = TimeUnit.MINUTES)
+    void onEmptyServers_printsWhatTheGuideShows(QuickStart quickStart) throws Exception {
+        Path project = directory.resolve(quickStart.name());
+        String classPath = Files.readString(project.resolve("classpath")).strip();
+
+        assertThat(OutsideBuilds.run(project, QuickJvm.command("-cp", "target/classes:" + classPath, quickStart.name()))
+                        .replaceAll("(?m)^(NOTE: Picked up|SLF4J).*\n", ""))
+                .matches(quickStart.outputPattern());
+    }
+}
