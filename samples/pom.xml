@@ -70,6 +70,10 @@
     </dependency>
     <dependency>
       <groupId>io.coordkit</groupId>
+      <artifactId>coord-console</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.coordkit</groupId>
       <artifactId>coord-memory</artifactId>
     </dependency>
     <dependency>

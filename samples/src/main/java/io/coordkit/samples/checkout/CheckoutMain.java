@@ -193,6 +193,11 @@ public final class CheckoutMain implements Callable<Integer> {
                             + " shows orders, stock and locks, places orders, and kills services.")
     private @Nullable Integer page;
 
+    @Option(
+            names = "--console",
+            description = "With --page: also serve the read-only console for operators, and print its address.")
+    private boolean console;
+
     /** Starts the program. */
     public static void main(String[] args) {
         System.exit(Program.run(new CheckoutMain(), args));
@@ -212,6 +217,9 @@ public final class CheckoutMain implements Callable<Integer> {
         if (page != null && (killInventory || page < 0 || page > ServiceOptions.MAX_PORT)) {
             throw new StartupException("--page must be from 0 to " + ServiceOptions.MAX_PORT
                     + ", and has its own button for --kill-inventory");
+        }
+        if (console && page == null) {
+            throw new StartupException("--console needs --page, which keeps the services running");
         }
         return order == null ? embedded() : remote(order);
     }
@@ -261,7 +269,16 @@ public final class CheckoutMain implements Callable<Integer> {
                     ? products
                     : ProductFile.write(directory.path().resolve("products.csv"), catalogue, repeat);
             EmbeddedServices services = lifetime.owns(EmbeddedServices.start(
-                    directory, stock, locks, databases, fleet, kind, connection.flags(), RunLength.of(repeat)));
+                    directory,
+                    stock,
+                    locks,
+                    databases,
+                    fleet,
+                    kind,
+                    connection.flags(),
+                    RunLength.of(repeat),
+                    console));
+            BackendLines.of(services, own).forEach(System.out::println);
             System.out.println(services.description());
             if (page != null) {
                 CheckoutPage.serve(services, catalogue, page, own, lifetime);

@@ -29,6 +29,7 @@ final class CheckoutPage {
             Lifetime lifetime)
             throws InterruptedException {
         Gateway gateway = start(services, products, port, connection, lifetime);
+        services.consoleAddress().ifPresent(address -> System.out.println("The console is at " + address));
         System.out.println("Open http://127.0.0.1:" + gateway.port() + "/ in a browser; end with Ctrl-C");
         gateway.await();
     }

@@ -80,8 +80,9 @@ record EmbeddedLocks(List<String> flags, String description) {
     }
 
     private static String describe(LockChoice locks) {
+        // Both the account and the parameters of a URI may contain a secret.
         return locks.store() == LockStore.MEMORY
                 ? "Locks in memory"
-                : "Locks at " + locks.address().replaceFirst("//[^/]*@", "//");
+                : "Locks at " + locks.address().replaceFirst("//[^/]*@", "//").replaceFirst("[?#].*", "");
     }
 }

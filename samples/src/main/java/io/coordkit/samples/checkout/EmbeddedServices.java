@@ -9,6 +9,7 @@ import io.coordkit.samples.service.TxKind;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * The lock store, the inventory service and the order service. Each is a separate process on the loopback address.
@@ -42,6 +43,7 @@ final class EmbeddedServices implements AutoCloseable {
             TxKind tx,
             List<String> connection,
             RunLength length,
+            boolean console,
             ServicePorts ports,
             String secret) {
         ServiceProcess start(String name, Class<?> main, List<String> own) throws InterruptedException {
@@ -61,6 +63,7 @@ final class EmbeddedServices implements AutoCloseable {
      * @param fleet how many inventory services to start
      * @param tx how orders update both databases
      * @param connection options for TLS and tokens
+     * @param console whether the order service serves the console
      * @throws io.coordkit.samples.service.StartupException if a process does not start
      */
     static EmbeddedServices start(
@@ -71,7 +74,8 @@ final class EmbeddedServices implements AutoCloseable {
             InventoryFleet fleet,
             TxKind tx,
             List<String> connection,
-            RunLength length)
+            RunLength length,
+            boolean console)
             throws InterruptedException {
         processNames().forEach(name -> data.pidFile(name).endProcess());
         Lifetime lifetime = new Lifetime();
@@ -85,6 +89,7 @@ final class EmbeddedServices implements AutoCloseable {
                     tx,
                     connection,
                     length,
+                    console,
                     lifetime.owns(ServicePorts.reserve()),
                     Secret.random());
             InventoryProcesses inventories =
@@ -113,6 +118,9 @@ final class EmbeddedServices implements AutoCloseable {
             arguments.addAll(List.of(
                     "--inventory",
                     configuration.fleet().address(configuration.ports().inventory())));
+            if (configuration.console()) {
+                arguments.add("--console");
+            }
             return configuration.start(ORDER, OrderMain.class, arguments);
         } catch (RuntimeException | InterruptedException e) {
             inventories.close();
@@ -179,6 +187,11 @@ final class EmbeddedServices implements AutoCloseable {
 
     String orderAddress() {
         return "127.0.0.1:" + order.port();
+    }
+
+    /** The address of the console, with its token; empty if the order service serves none. */
+    Optional<String> consoleAddress() {
+        return order.printed(OrderMain.CONSOLE_AT);
     }
 
     boolean orderIsAlive() {

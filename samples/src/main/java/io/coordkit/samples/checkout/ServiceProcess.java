@@ -34,11 +34,13 @@ public final class ServiceProcess implements AutoCloseable {
     private final PidFile pidFile;
     private final Process process;
     private final int port;
+    private final String startOutput;
 
-    private ServiceProcess(PidFile pidFile, Process process, int port) {
+    private ServiceProcess(PidFile pidFile, Process process, int port, String startOutput) {
         this.pidFile = pidFile;
         this.process = process;
         this.port = port;
+        this.startOutput = startOutput;
     }
 
     /**
@@ -84,7 +86,7 @@ public final class ServiceProcess implements AutoCloseable {
             pidFile.write(process.pid(), 0);
             int port = awaitListening(name, process, log, before, errors);
             pidFile.write(process.pid(), port);
-            return new ServiceProcess(pidFile, process, port);
+            return new ServiceProcess(pidFile, process, port, output(log, before));
         } catch (IOException e) {
             throw new StartupException("the " + name + " service cannot be started: " + e, e);
         }
@@ -116,14 +118,25 @@ public final class ServiceProcess implements AutoCloseable {
         }
     }
 
-    private static Optional<Integer> listeningPort(Path log, long from) throws IOException {
-        String text;
+    private static String output(Path log, long from) throws IOException {
         try (InputStream in = Files.newInputStream(log)) {
             in.skipNBytes(from);
-            text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
+            return new String(in.readAllBytes(), StandardCharsets.UTF_8);
         }
-        Matcher matcher = LISTENING.matcher(text);
+    }
+
+    private static Optional<Integer> listeningPort(Path log, long from) throws IOException {
+        Matcher matcher = LISTENING.matcher(output(log, from));
         return matcher.find() ? Optional.of(Integer.valueOf(matcher.group(1))) : Optional.empty();
+    }
+
+    /** The rest of the line that begins with these words, if the service printed it during its start. */
+    Optional<String> printed(String words) {
+        return startOutput
+                .lines()
+                .filter(line -> line.startsWith(words))
+                .map(line -> line.substring(words.length()))
+                .findFirst();
     }
 
     int port() {

@@ -53,6 +53,7 @@ public final class Gateway implements AutoCloseable {
                 new StockRoutes(services, json).add(routes);
                 stream.add(routes);
                 new HealthRoute(services).add(routes);
+                new BackendsRoute(services).add(routes);
                 faults.ifPresent(own -> new FaultRoutes(own, json).add(routes));
                 Errors.handle(config.routes);
                 settings(config, routes.threads() + SPARE_THREADS);

@@ -7,6 +7,7 @@ import io.coordkit.lock.LockAdmin;
 import io.coordkit.samples.config.Program;
 import io.coordkit.samples.data.ProductFile;
 import io.coordkit.samples.inventory.basket.OpenBaskets;
+import io.coordkit.samples.service.AboutService;
 import io.coordkit.samples.service.Connection;
 import io.coordkit.samples.service.Database;
 import io.coordkit.samples.service.DbOptions;
@@ -139,6 +140,7 @@ public final class InventoryMain implements Callable<Integer> {
             services.add(new InventoryService(stock, inventory.inDoubt(), room.isPresent()));
             room.ifPresent(tables -> services.add(
                     new StockRoomService(tables.deliveries(), lifetime.owns(OpenBaskets.in(tables.baskets())), locks)));
+            services.add(AboutService.of(tx, service.locks().store(), "segment IDs for reservations", database));
             service.tell(tx);
             GrpcServer server = GrpcServer.start(
                     "inventory", connection, service.bind(), port, services.toArray(BindableService[]::new));

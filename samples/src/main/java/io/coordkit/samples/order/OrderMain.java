@@ -1,7 +1,9 @@
 package io.coordkit.samples.order;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
+import io.coordkit.console.CoordConsole;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.samples.breaker.BreakerOptions;
 import io.coordkit.samples.breaker.ServiceBreaker;
@@ -11,6 +13,7 @@ import io.coordkit.samples.limits.LimitOptions;
 import io.coordkit.samples.order.events.OrderEventsService;
 import io.coordkit.samples.order.events.OrderFeed;
 import io.coordkit.samples.proto.OrderServiceGrpc;
+import io.coordkit.samples.service.AboutService;
 import io.coordkit.samples.service.Connection;
 import io.coordkit.samples.service.Database;
 import io.coordkit.samples.service.DbOptions;
@@ -30,6 +33,7 @@ import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.twophase.TwoPhaseCoordinator;
 import io.grpc.BindableService;
 import io.grpc.ManagedChannel;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -52,6 +56,9 @@ import picocli.CommandLine.Option;
         description =
                 "The order service, over gRPC. One transaction places each order, here and in the inventory service.")
 public final class OrderMain implements Callable<Integer> {
+    /** The words before the address of the console, in the output. */
+    public static final String CONSOLE_AT = "console at ";
+
     private static final Duration LOCK_TTL = Duration.ofSeconds(3);
     /** More than a checkout sends at once. Each call has a thread, and they share a few database connections. */
     private static final int MAX_CALLS = 500;
@@ -109,6 +116,12 @@ public final class OrderMain implements Callable<Integer> {
                     + " inventory service.")
     private TxKind tx = TxKind.TCC;
 
+    @Option(
+            names = "--console",
+            description = "Serve the read-only console for operators on a free port of 127.0.0.1, and print its"
+                    + " address (default: off).")
+    private boolean console;
+
     /** Runs the service until the process is asked to end. */
     public static void main(String[] args) {
         System.exit(Program.run(new OrderMain(), args));
@@ -151,12 +164,25 @@ public final class OrderMain implements Callable<Integer> {
             services.add(MaxCalls.of(
                     MAX_CALLS, limits.on("order", orders, lifetime, Set.of(OrderServiceGrpc.getAuditMethod()))));
             services.add(new OrderEventsService(feed, new OrderHistory(store, transactions, InstantSource.system())));
+            services.add(AboutService.of(tx, service.locks().store(), "Snowflake IDs for orders", database));
+            if (console) {
+                System.out.println(CONSOLE_AT
+                        + lifetime.owns(startConsole(transactions.kit())).uri());
+            }
             service.tell(tx);
             GrpcServer server = GrpcServer.start(
                     "order", connection, service.bind(), port, services.toArray(BindableService[]::new));
             lifetime.serve(server.needs(database), service.child(), registration);
         }
         return 0;
+    }
+
+    private static CoordConsole startConsole(Coordkit kit) {
+        try {
+            return CoordConsole.start(kit, 0);
+        } catch (IOException e) {
+            throw new StartupException("the console cannot be started: " + e, e);
+        }
     }
 
     /** The options as settings of Coordkit. */

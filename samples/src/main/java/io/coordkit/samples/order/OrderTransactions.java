@@ -1,5 +1,6 @@
 package io.coordkit.samples.order;
 
+import io.coordkit.Coordkit;
 import io.coordkit.id.IdGenerator;
 import io.coordkit.lock.Mutex;
 import io.coordkit.samples.proto.CancelKind;
@@ -14,6 +15,9 @@ import java.util.List;
 
 /** What the order service needs from Coordkit, with any kind of transaction. Thread-safe. */
 interface OrderTransactions {
+    /** Has the locks and the ids, and with TCC also the transactions. */
+    Coordkit kit();
+
     /** The ids of new orders. */
     IdGenerator ids();
 

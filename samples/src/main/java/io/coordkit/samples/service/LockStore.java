@@ -22,6 +22,17 @@ public enum LockStore {
         this.schemes = List.of(schemes);
     }
 
+    /** The name of the store, for the user. */
+    String title() {
+        return switch (this) {
+            case MEMORY -> "The memory of each service";
+            case REDIS -> "Redis";
+            case REDLOCK -> "Redlock";
+            case ETCD -> "etcd";
+            case ZOOKEEPER -> "ZooKeeper";
+        };
+    }
+
     /** The address if no option gives another one. */
     public String defaultUri() {
         return defaultUri;

@@ -27,6 +27,15 @@ public enum TxKind {
         this.flag = flag;
     }
 
+    /** The name of the protocol, for the user. */
+    String title() {
+        return switch (this) {
+            case TCC -> "Try-Confirm-Cancel (TCC)";
+            case TWO_PHASE -> "Two-phase commit (XA)";
+            case THREE_PHASE -> "Three-phase commit (3PC)";
+        };
+    }
+
     /** The option for this kind, for the services. */
     public List<String> flags() {
         return List.of("--tx", flag);

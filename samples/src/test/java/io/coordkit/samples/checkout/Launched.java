@@ -101,6 +101,10 @@ final class Launched implements AutoCloseable {
 
     /** Starts both services as a checkout does, with their data in the directory. */
     static EmbeddedServices services(DataDirectory data, LockStore locks) throws InterruptedException {
+        return services(data, locks, false);
+    }
+
+    static EmbeddedServices services(DataDirectory data, LockStore locks, boolean console) throws InterruptedException {
         return EmbeddedServices.start(
                 data,
                 PRODUCTS,
@@ -109,7 +113,8 @@ final class Launched implements AutoCloseable {
                 new InventoryFleet(1, Optional.empty()),
                 TxKind.TCC,
                 List.of(),
-                RunLength.SHORT);
+                RunLength.SHORT,
+                console);
     }
 
     int exit() throws InterruptedException {

@@ -43,6 +43,16 @@ class LockStoreTest {
     }
 
     @Test
+    void description_hasNoSecretOfTheAddress() throws Exception {
+        LockChoice choice = LockChoice.of(LockStore.ETCD, "etcd://ada:s3cret@127.0.0.1:2379?token=s3cret", null);
+        try (DataDirectory directory = DataDirectory.kept(data);
+                Lifetime lifetime = new Lifetime()) {
+            assertThat(EmbeddedLocks.start(directory, choice, lifetime).description())
+                    .isEqualTo("Locks at etcd://127.0.0.1:2379");
+        }
+    }
+
+    @Test
     void lockStore_canChange_withTheSameData() throws Exception {
         run("A", LockStore.REDIS, null, "Redis started on port ");
         run("B", LockStore.ETCD, "etcd://" + Servers.shared().etcd().address(), "Locks at etcd://");

@@ -10,6 +10,7 @@ import io.coordkit.samples.service.LockStore;
 import io.coordkit.samples.service.Target;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.internal.Browser;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -22,9 +23,9 @@ class PageTest {
     private static final Duration DRAIN = Duration.ofMinutes(2);
     private static final Path PICTURES = Path.of("target");
     private static final int DESKTOP_WIDTH = 1280;
-    private static final int DESKTOP_HEIGHT = 1160;
+    private static final int DESKTOP_HEIGHT = 1280;
     private static final int PHONE_WIDTH = 390;
-    private static final int PHONE_HEIGHT = 844;
+    private static final int PHONE_HEIGHT = 932;
 
     @TempDir
     private Path directory = Path.of("unset");
@@ -33,7 +34,7 @@ class PageTest {
     void page_showsWhatTheTourSays() throws Exception {
         try (Lifetime lifetime = new Lifetime()) {
             DataDirectory data = lifetime.owns(DataDirectory.kept(directory.resolve("data")));
-            EmbeddedServices services = lifetime.owns(Launched.services(data, LockStore.REDIS));
+            EmbeddedServices services = lifetime.owns(Launched.services(data, LockStore.REDIS, true));
             Gateway gateway =
                     CheckoutPage.start(services, ProductFile.read(Launched.PRODUCTS), 0, Connection.PLAIN, lifetime);
             Browser browser = lifetime.owns(Browser.start(directory.resolve("profile")));
@@ -41,6 +42,7 @@ class PageTest {
             browser.open(address);
 
             browser.await("#sku", "SKU-050");
+            backends(browser, services);
             orderAndRefusal(browser);
             pausedHolder(browser);
 
@@ -52,7 +54,7 @@ class PageTest {
             browser.click("#buy");
             // After a few failed calls, the order service refuses orders at once. So only the first ones wait.
             browser.await("#orders .verdict", "In progress");
-            browser.picture(PICTURES.resolve("page-desktop.png"), DESKTOP_WIDTH, DESKTOP_HEIGHT);
+            picture(browser, "page-desktop.png", DESKTOP_WIDTH, DESKTOP_HEIGHT);
 
             browser.click("#demo");
             browser.click("#inventory-fault");
@@ -60,7 +62,7 @@ class PageTest {
             browser.await("#buy:enabled", "Place order");
             browser.clickUntil("#buy", "#answer", "is confirmed");
             browser.await("#orders li:nth-child(1) .verdict", "Confirmed");
-            browser.picture(PICTURES.resolve("page-phone.png"), PHONE_WIDTH, PHONE_HEIGHT);
+            picture(browser, "page-phone.png", PHONE_WIDTH, PHONE_HEIGHT);
 
             place(browser, "<i>1</i>");
             browser.await("#orders b", "<i>1</i>");
@@ -71,10 +73,33 @@ class PageTest {
             }
             browser.clickUntil("#restock", "#answer", "Added 1 of SKU-001");
 
+            browser.openTab(services.consoleAddress().orElseThrow());
+            browser.await("#tabs", "Transactions");
+            browser.click("#tabs [href='#section=transactions']");
+            browser.await("#view", "committed");
+
             Target order = Target.parse("order", services.orderAddress());
             Snapshot stored = new OrderClient(order.channel(lifetime), order.toString()).audit(DRAIN);
             assertThat(Ledger.breaches(stored, Set.of())).isEmpty();
         }
+    }
+
+    private static void picture(Browser browser, String name, int width, int height) throws IOException {
+        browser.run("scrollTo(0, 0); return true"); // a click may have scrolled the page
+        browser.picture(PICTURES.resolve(name), width, height);
+    }
+
+    private static void backends(Browser browser, EmbeddedServices services) {
+        browser.await("[data-backend=protocol]", "Try-Confirm-Cancel (TCC)");
+        browser.await("[data-backend=lockStore]", "Redis");
+        browser.await("[data-backend=idGenerators]", "Snowflake IDs for orders, segment IDs for reservations");
+        browser.await("[data-backend=database]", "H2");
+        assertThat(BackendLines.of(services, Connection.PLAIN))
+                .containsExactly(
+                        "Protocol:      Try-Confirm-Cancel (TCC)",
+                        "Lock store:    Redis",
+                        "ID generators: Snowflake IDs for orders, segment IDs for reservations",
+                        "Database:      H2");
     }
 
     private static void orderAndRefusal(Browser browser) {

@@ -81,6 +81,7 @@ class RefusalTest {
                 "etcd://",
                 "zk");
         assertRefused(CheckoutMain.class, List.of("--order", nowhere, "--lock=etcd"), "--order", "--lock");
+        assertRefused(CheckoutMain.class, List.of("--console"), "--console needs --page");
         assertRefused(
                 InventoryMain.class,
                 List.of("--products", Launched.PRODUCTS.toString(), "--lock=etcd", "--lock-uri", "etcd://" + nowhere),

@@ -3,6 +3,7 @@ package io.coordkit.samples.gateway;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.samples.config.Program;
+import io.coordkit.samples.proto.AboutGrpc;
 import io.coordkit.samples.proto.Fault;
 import io.coordkit.samples.proto.FaultReport;
 import io.coordkit.samples.proto.FaultRequest;
@@ -67,6 +68,7 @@ class GatewayTest {
                 .addService(new OneEvent())
                 .addService(new InventoryGrpc.InventoryImplBase() {})
                 .addService(new StockRoomGrpc.StockRoomImplBase() {})
+                .addService(new AboutGrpc.AboutImplBase() {})
                 .intercept(ORDERS)
                 .build()
                 .start();

@@ -1,3 +1,4 @@
+import {watchBackends} from './backends.js';
 import {offerFaults, watchHealth} from './faults.js';
 import {openForm} from './form.js';
 import {watchLocks} from './locks.js';
@@ -5,6 +6,7 @@ import {watchOrders} from './orders.js';
 import {watchStock} from './stock.js';
 
 watchHealth();
+watchBackends();
 watchStock();
 watchOrders();
 watchLocks();

@@ -154,6 +154,26 @@ paths:
         "503": {$ref: "#/components/responses/Error"}
         "504": {$ref: "#/components/responses/Error"}
         default: {$ref: "#/components/responses/Failure"}
+  /api/backends:
+    get:
+      summary: Name the protocol, the lock store, the ID generators and the database that the services use
+      responses:
+        "200":
+          description: Names for people to read. If the two services differ, a value lists both.
+          content:
+            application/json:
+              schema:
+                type: object
+                properties:
+                  protocol: {type: string}
+                  lockStore: {type: string}
+                  idGenerators: {type: string}
+                  database: {type: string}
+        "401": {$ref: "#/components/responses/WrongToken"}
+        "429": {$ref: "#/components/responses/TooMany"}
+        "503": {$ref: "#/components/responses/Error"}
+        "504": {$ref: "#/components/responses/Error"}
+        default: {$ref: "#/components/responses/Failure"}
   /api/health:
     get:
       summary: Show whether both services answer, and reach their databases and the lock store
