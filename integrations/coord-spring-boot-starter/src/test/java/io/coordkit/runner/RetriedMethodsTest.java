@@ -1,6 +1,7 @@
 package io.coordkit.runner;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_NESTED;
 
 import io.coordkit.testkit.server.CoordkitServers;
@@ -17,6 +18,7 @@ import org.springframework.aop.ProxyMethodInvocation;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.context.support.GenericApplicationContext;
+import org.springframework.dao.DuplicateKeyException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionManager;
@@ -34,7 +36,10 @@ class RetriedMethodsTest {
     }
 
     private static Shop shop(Stack stack) {
-        Server server = Server.POSTGRESQL;
+        return shop(stack, Server.POSTGRESQL);
+    }
+
+    private static Shop shop(Stack stack, Server server) {
         return new Shop(stack, server, server.create(), "", Map.of(), pool -> pool, RetriedMethodsTest::addService);
     }
 
@@ -97,6 +102,37 @@ class RetriedMethodsTest {
             cell.shop().entities().find(Account.class, cell.id());
         } else {
             new JdbcTemplate(cell.shop().source).queryForList("SELECT * FROM account");
+        }
+    }
+
+    /** An optimistic lock fails in this way. On MariaDB, a transaction also survives a duplicate key. */
+    @ParameterizedTest
+    @EnumSource
+    void attemptWhoseStatementsChangeNoRow_isRetriedInPlace(Server server) throws Exception {
+        try (Shop shop = shop(Stack.JDBC, server)) {
+            Cell cell = new Cell(shop, Place.TCC_STEP);
+            JdbcTemplate sql = new JdbcTemplate(shop.source);
+            Consumer<Connection> changeNoRow = connection -> {
+                sql.update(Shop.update("nobody"));
+                sql.execute("DELETE FROM account WHERE id = 'nobody'");
+                if (server == Server.MARIADB) {
+                    assertThatThrownBy(() -> sql.update("INSERT INTO account VALUES (?, 0)", cell.id()))
+                            .isInstanceOf(DuplicateKeyException.class);
+                }
+            };
+            assertThat(call(cell, changeNoRow, connection -> shop.change(connection, cell.id())))
+                    .isOne();
+            cell.assertEffects(1);
+
+            Cell executed = cell.another();
+            assertThat(call(executed, connection -> sql.execute(Shop.update(executed.id())), connection -> {}))
+                    .isEqualTo(2);
+            executed.assertEffects(1);
+
+            Cell batched = cell.another();
+            assertThat(call(batched, connection -> sql.batchUpdate(Shop.update(batched.id())), connection -> {}))
+                    .isEqualTo(2);
+            batched.assertEffects(1);
         }
     }
 

@@ -12,7 +12,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTransactionRollbackException;
+import java.sql.Statement;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +33,8 @@ public final class CommitBlocker {
     private static final String ROLLED_BACK = "40001";
     /** PostgreSQL's state of a transaction in which a statement has failed. */
     private static final String ABORTED = "25P02";
+    /** Other writes can report 0 rows although they have changed some, such as {@code TRUNCATE}. */
+    private static final Pattern REPORTS_ROWS = Pattern.compile("(UPDATE|DELETE)\\b");
 
     private final Connection session;
     private final String gid;
@@ -84,12 +88,34 @@ public final class CommitBlocker {
         return failedCalls.writes();
     }
 
-    /** Call this before a statement runs or joins a batch. A procedure counts as a write. */
-    void countIfWrite(String sql, boolean isWatched) throws SQLException {
-        if (countsWrites
-                && (isWatched || SqlText.read(sql, own().dialect().syntax()).writes())) {
+    /**
+     * Runs a statement or adds it to a batch, and counts it if it may have changed rows. A procedure counts as a write.
+     * A single statement does not if it fails, or if it is an update or delete that finds no row.
+     */
+    @Nullable
+    Object counted(String sql, boolean isWatched, Statement statement, Call call) throws Throwable {
+        if (!countsWrites) {
+            return call.run();
+        }
+        SqlText text = SqlText.read(sql, own().dialect().syntax());
+        if (!isWatched && !text.writes()) {
+            return call.run();
+        }
+        if (isWatched || text.statements().size() > 1) {
+            failedCalls.addWrite();
+            return call.run();
+        }
+        Object answer = call.run();
+        if (!REPORTS_ROWS.matcher(text.statements().get(0)).lookingAt() || !hasFoundNoRow(statement, answer)) {
             failedCalls.addWrite();
         }
+        return answer;
+    }
+
+    private static boolean hasFoundNoRow(Statement statement, @Nullable Object answer) throws SQLException {
+        return answer instanceof Number rows
+                ? rows.longValue() == 0
+                : answer instanceof Boolean hasResults && !hasResults && statement.getUpdateCount() == 0;
     }
 
     private SQLTransactionRollbackException rollbackOnly(Throwable cause) {

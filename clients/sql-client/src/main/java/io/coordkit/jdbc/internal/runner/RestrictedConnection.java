@@ -293,10 +293,13 @@ public final class RestrictedConnection {
             }
             boolean runs = method.getName().startsWith("execute");
             String executed = sql == null ? prepared : sql;
-            if (executed != null && (runs || method.getName().equals("addBatch"))) {
-                keeper.countIfWrite(executed, watched);
-            }
-            Object answer = runs && watched ? keeper.watched(() -> call(method, arguments)) : call(method, arguments);
+            CommitBlocker.Call ofDriver = () -> call(method, arguments);
+            CommitBlocker.Call checked = runs && watched ? () -> keeper.watched(ofDriver) : ofDriver;
+            Object answer = executed != null
+                            && target instanceof Statement statement
+                            && (runs || method.getName().equals("addBatch"))
+                    ? keeper.counted(executed, watched, statement, checked)
+                    : checked.run();
             if (runs && executed != null) {
                 keeper.failedCalls.executed(executed);
             }
