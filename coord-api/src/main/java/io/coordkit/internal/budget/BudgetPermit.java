@@ -141,6 +141,14 @@ public final class BudgetPermit implements AutoCloseable {
         }
     }
 
+    /** Notes that this thread's call uses a lock whose statements run on the budget's pool. */
+    public static void takesLock(ConnectionBudget budget) {
+        BudgetPermit permit = CURRENT.get();
+        if (permit != null && permit.budget == budget) {
+            permit.share.takesLocks = true;
+        }
+    }
+
     /** Whether this thread's call runs although the budget is full. */
     public static boolean isCurrentBeyondLimit() {
         BudgetPermit permit = CURRENT.get();

@@ -23,6 +23,9 @@ public final class BudgetShare {
     /** Whether one of its calls has ever run a transaction or waited for a saga, and so needed a second connection. */
     volatile boolean nests;
 
+    /** Whether one of its calls has ever used a lock in this pool's database. That needs a second connection too. */
+    volatile boolean takesLocks;
+
     /** Whether {@link #nests} is taken to be right: after the first call, or from the start. */
     volatile boolean isTrusted;
 

@@ -180,7 +180,7 @@ public final class ConnectionBudget {
 
     /**
      * With a single permit, one slow step would stop everything. So another kind may take the connection that is left for
-     * nested calls, if neither kind makes such calls.
+     * nested calls, if neither kind makes such calls. A kind that takes locks could not finish on that connection.
      */
     private boolean mayTakeLastConnection(BudgetPermit permit) {
         long now = System.nanoTime();
@@ -188,6 +188,7 @@ public final class ConnectionBudget {
                 && pool.size() - pool.kept() > 1
                 && permit.share.isTrusted
                 && !permit.share.nests
+                && !permit.share.takesLocks
                 && running.stream()
                         .filter(each -> each.isHolding || !each.share.callsOutside())
                         .allMatch(each -> each.isStalled(now) && !each.share.nests);

@@ -47,6 +47,7 @@ final class SqlLockCalls implements AutoCloseable {
         if (closed) {
             return CompletableFuture.failedFuture(new BackendUnreachableException(label + " is closed", null));
         }
+        executor.noteLockCall();
         CompletableFuture<T> answer = new CompletableFuture<>();
         threads.execute(() -> {
             if (!answer.isDone()) {

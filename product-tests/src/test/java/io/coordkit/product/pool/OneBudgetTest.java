@@ -33,6 +33,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -209,6 +210,38 @@ class OneBudgetTest {
 
                 assertThat(shop.notes()).isEqualTo(2);
                 assertThat(shop.number("SELECT n FROM stock")).isEqualTo(-2);
+            }
+        }
+    }
+
+    /** The order would wait for its lock on the last connection, which the step needs for its own lock. */
+    @Test
+    void stepThatTakesLocks_leavesTheLastConnectionToAStalledStep() throws Exception {
+        try (PooledShop shop = new PooledShop(3)) {
+            CoordkitSetup setup = Coordkit.on(shop.pool).name("shop");
+            List<String> calls = new CopyOnWriteArrayList<>();
+            CountDownLatch computes = new CountDownLatch(1);
+            Saga<String> report = saga("report", connection -> {
+                computes.countDown();
+                Thread.sleep(FairShares.STALL.plusMillis(500).toMillis());
+                calls.add("report");
+                setup.kit().locks().mutex("report").acquire(MAX_WAIT).close();
+            });
+            setup.participant(WALLET, trying(connection -> {
+                calls.add("order");
+                setup.kit().locks().mutex("wallet").acquire(MAX_WAIT).close();
+                execute(connection, NOTE);
+            }));
+            try (Coordkit kit = setup.saga(report).open()) {
+                kit.locks().mutex("first").acquire(MAX_WAIT).close();
+                order(kit, WALLET);
+                start(kit, report, 1);
+                computes.await();
+
+                order(kit, WALLET);
+
+                assertThat(calls).containsExactly("order", "report", "order");
+                assertThat(shop.notes()).isEqualTo(2);
             }
         }
     }

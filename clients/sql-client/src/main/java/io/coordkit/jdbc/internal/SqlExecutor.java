@@ -242,6 +242,11 @@ public final class SqlExecutor {
         return connections.account().map(PoolAccount::budget).orElse(ConnectionBudget.NONE);
     }
 
+    /** See {@link BudgetPermit#takesLock}. */
+    public void noteLockCall() {
+        BudgetPermit.takesLock(budget());
+    }
+
     /** The number of connections that are borrowed from the application's pool; 0 if that is unknown. */
     public int connectionsInUse() {
         return connections.knownPool().map(KnownPool::inUse).orElse(0);
