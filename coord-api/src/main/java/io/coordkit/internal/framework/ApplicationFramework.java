@@ -216,6 +216,9 @@ public interface ApplicationFramework {
         /** Makes the sessions without a transaction return their connections to the pool. */
         default void returnIdleConnections() {}
 
+        /** Discards what a failed run of the own writes has changed in the caller's entities. */
+        default void beforeRetry() {}
+
         /** Reports that the own writes have committed, so {@link #close} keeps their changes to the caller's entities. */
         default void markCommitted() {}
 

@@ -24,6 +24,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.hibernate.Hibernate;
 import org.hibernate.engine.spi.SessionImplementor;
@@ -37,6 +38,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.context.annotation.Bean;
+import org.springframework.dao.CannotAcquireLockException;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.orm.jpa.EntityManagerHolder;
@@ -184,6 +186,7 @@ class CallerEntitiesTest {
         DELETED_CHILD_OF_COPY,
         ONE_TO_ONE,
         ONE_TO_ONE_OF_COPY,
+        UNSAVED_ONE_TO_ONE,
         BULK_AND_CLEAR,
         BULK_AND_REFRESH
     }
@@ -225,6 +228,7 @@ class CallerEntitiesTest {
                 entities.remove(entities.getReference(Order.Line.class, tea.id));
             }
             case ONE_TO_ONE -> find().bill();
+            case UNSAVED_ONE_TO_ONE -> order.bill();
             case ONE_TO_ONE_OF_COPY -> {
                 order.bill();
                 entities.merge(order);
@@ -268,6 +272,46 @@ class CallerEntitiesTest {
                     .hasStackTraceContaining("no paper");
             assertThat(storedAfterReceipt()).isEqualTo("new sent [web] [cup1, tea1]");
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void ownWritesThatRunAgain_changeTheCopyOnce(boolean wasChanged) {
+        order.state = wasChanged ? "seen" : order.state;
+        AtomicInteger runs = new AtomicInteger();
+
+        ownWrites(() -> {
+            order.line("tea").pieces += 5;
+            order.add("pot");
+            entities.merge(order);
+            if (runs.incrementAndGet() < 3) {
+                throw new CannotAcquireLockException("deadlock");
+            }
+        });
+
+        assertThat(storedAfterReceipt()).isEqualTo((wasChanged ? "seen" : "new") + " sent [web] [cup1, pot1, tea6]");
+    }
+
+    @Test
+    void changedCopy_doesNotOverwriteWhatSqlHasStored() {
+        ownWrites(() -> {
+            new JdbcTemplate(pool).update("UPDATE orders SET state = 'paid', receipt = 'due' WHERE id = ?", order.id);
+            order.receipt = "printed";
+        });
+
+        assertThat(order.receipt).isEqualTo("printed");
+        assertThat(storedAfterReceipt()).startsWith("paid sent");
+    }
+
+    @Test
+    void changedCopy_staysAttached_ifSqlHidesItsRow() {
+        ownWrites(() -> {
+            new JdbcTemplate(pool).update("UPDATE orders SET state = 'cancelled' WHERE id = ?", order.id);
+            order.state = "cancelled";
+        });
+
+        assertThat(request.contains(order)).isTrue();
+        assertThat(order).hasToString("cancelled none [web] [cup0, tea0]");
     }
 
     @Test

@@ -85,6 +85,7 @@ public final class UserCodeRunner {
 
     /** As {@link #run(String, Work)}, inside {@link #asCaller}. Such work takes no permit of the budget. */
     public <T extends @Nullable Object> T run(String name, Work<T> work, CallerConnections caller) throws SQLException {
+        caller.beforeTransaction();
         return new NewTransaction<>(this, name, work, caller).run();
     }
 

@@ -43,6 +43,8 @@ public final class CallerConnections {
     /** Of the prepared connection that {@link #openUnlessInTransaction} has rejected. */
     private Optional<ConnectionTarget> rejected = Optional.empty();
 
+    private boolean hasBegun;
+
     /** The call has not begun, because its writes would go to the wrong tables. */
     public static final class WrongTables extends IllegalStateException {
         private static final long serialVersionUID = 1L;
@@ -78,6 +80,14 @@ public final class CallerConnections {
                 .until(
                         deadline,
                         pool.isEmpty() ? call : () -> pool.get().turns().run(caller::returnIdleConnections, call));
+    }
+
+    /** Call this before each transaction of the own writes, while it has no connection yet. */
+    public void beforeTransaction() {
+        if (hasBegun && !isOverdue()) {
+            caller.beforeRetry();
+        }
+        hasBegun = true;
     }
 
     public void markCommitted() {

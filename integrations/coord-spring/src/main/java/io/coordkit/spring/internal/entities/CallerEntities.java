@@ -36,9 +36,7 @@ public final class CallerEntities {
 
     private CallerEntities(SessionImplementor session) {
         this.session = session;
-        if (!session.isTransactionInProgress()) {
-            keepChanged().forEach(this::remember);
-        }
+        rememberChanged();
         this.writes = new EntityWrites(session.getFactory());
     }
 
@@ -57,6 +55,13 @@ public final class CallerEntities {
         return !session.isTransactionInProgress() && session.getStatistics().getEntityCount() > 0;
     }
 
+    private void rememberChanged() {
+        undo.clear();
+        if (!session.isTransactionInProgress()) {
+            keepChanged().forEach(this::remember);
+        }
+    }
+
     private List<EntityCopy> keepChanged() {
         List<EntityCopy> changed = EntityCopy.allOf(session).stream()
                 .filter(EntityCopy::mayBeChanged)
@@ -73,6 +78,12 @@ public final class CallerEntities {
         }
     }
 
+    /** Call this before the own writes run again. They would otherwise change the copies a second time. */
+    public void discardChanges() {
+        reload(false, true);
+        rememberChanged();
+    }
+
     /**
      * Call this after the own writes, whatever their outcome is. A failure is only logged.
      *
@@ -81,6 +92,10 @@ public final class CallerEntities {
      */
     public void update(boolean isCommitted, boolean mayRead) {
         writes.close();
+        reload(isCommitted, mayRead);
+    }
+
+    private void reload(boolean isCommitted, boolean mayRead) {
         boolean wasConnected =
                 session.getJdbcCoordinator().getLogicalConnection().isPhysicallyConnected();
         Set<Object> pending = EntityCopy.identitySet();
@@ -133,7 +148,7 @@ public final class CallerEntities {
                 if (!isCommitted) {
                     discarded.add(copy.typeName());
                 }
-                if (!isCommitted || copy.refersToInserted(writes)) {
+                if (!isCommitted || copy.refersToInserted(writes) || copy.mayOverwriteRow()) {
                     outdated.add(copy);
                 }
             }

@@ -137,6 +137,16 @@ final class EntityCopy {
         return refersTo(other -> isInserted(other, writes));
     }
 
+    /**
+     * Whether a flush would silently write old values over those that SQL has stored. A reload would hide the conflicts
+     * of an optimistic lock, and lose a changed one-to-one. So such entities do not count.
+     */
+    boolean mayOverwriteRow() {
+        return !type.isVersioned()
+                && !type.optimisticLockStyle().isAllOrDirty()
+                && PropertyChanges.changedOneToOnes(entity, entry).findAny().isEmpty();
+    }
+
     private boolean isInserted(Object other, EntityWrites writes) {
         return (writes.hasInserted(other) || writes.hasMerged(other)) && context.getEntry(other) == null;
     }
@@ -170,6 +180,7 @@ final class EntityCopy {
         Object proxy = context.getProxy(key());
         Object[] values = type.getValues(entity);
         boolean keepsCollections = isCommitted && !withCollections && !writes.hasMerged(entity);
+        boolean isOnlyChanged = keepsCollections && !writes.mayInclude(key()) && mayOverwriteRow();
         // The rows of an inverse collection are those of its elements.
         BiPredicate<@Nullable Object, Boolean> isUnsaved = (collection, isInverse) ->
                 keepsCollections && !(isInverse && holds(collection, other -> isInserted(other, writes)));
@@ -186,7 +197,8 @@ final class EntityCopy {
             detachCollection(collection, known);
             collections.remove(collection);
         });
-        if (!readRow(isCommitted ? writes.lastState(key()) : null, outdated.values())) {
+        Object[] lastState = isOnlyChanged ? entry.getLoadedState() : writes.lastState(key());
+        if (!readRow(isCommitted ? lastState : null, outdated.values())) {
             return false;
         }
         if (proxy != null) {
@@ -200,7 +212,7 @@ final class EntityCopy {
             }
         });
         if (isCommitted) {
-            changedOnlyIn(values)
+            (isOnlyChanged ? changedIn(values) : changedOnlyIn(values))
                     .filter(i -> !type.getPropertyTypes()[i].isCollectionType() || isUnsaved.test(values[i], true))
                     .forEach(i -> EntityStates.change(entity, type, i, values[i]));
         }
@@ -209,14 +221,14 @@ final class EntityCopy {
 
     /** Returns the indexes of the properties that were changed in these earlier values, but not in the row. */
     private IntStream changedOnlyIn(Object[] values) {
+        List<Integer> written = changedIn(type.getValues(entity)).boxed().toList();
+        return changedIn(values).filter(i -> !written.contains(i));
+    }
+
+    /** Compares with the state that was loaded before the refresh. */
+    private IntStream changedIn(Object[] values) {
         Object[] loaded = entry.getLoadedState();
-        if (loaded == null) {
-            return IntStream.empty();
-        }
-        List<Integer> written = PropertyChanges.between(session, entity, type, loaded, type.getValues(entity))
-                .boxed()
-                .toList();
-        return PropertyChanges.between(session, entity, type, loaded, values).filter(i -> !written.contains(i));
+        return loaded == null ? IntStream.empty() : PropertyChanges.between(session, entity, type, loaded, values);
     }
 
     /** @param written the state of a row that certainly exists, although {@code @SQLRestriction} may now hide it */

@@ -128,6 +128,13 @@ final class OuterTransactions implements AutoCloseable {
             }
 
             @Override
+            public void beforeRetry() {
+                for (CallerEntities each : entities) {
+                    each.discardChanges();
+                }
+            }
+
+            @Override
             public void markCommitted() {
                 isCommitted = true;
             }
