@@ -50,8 +50,14 @@ class LockedInWrapperTransactionTest {
     private final TransactionTemplate spring = new TransactionTemplate(new JdbcTransactionManager(router));
     private final AnnotationConfigApplicationContext context =
             SmallApplication.with(Stock.class, "coordkit.locks.uri=memory:" + UUID.randomUUID());
-    private final Runnable sell = () -> jdbc.update("INSERT INTO sale VALUES (?)", 1);
-    private final Runnable count = () -> jdbc.queryForList("SELECT id FROM sale WHERE 'for update' <> ''");
+
+    private void sell() {
+        jdbc.update("INSERT INTO sale VALUES (?)", 1);
+    }
+
+    private void count() {
+        jdbc.queryForList("SELECT id FROM sale WHERE 'for update' <> ''");
+    }
 
     private Stock start() {
         String url = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1";
@@ -79,12 +85,12 @@ class LockedInWrapperTransactionTest {
     void write_isRefusedOnlyIfTheLockWouldEndBeforeItsCommit() throws InterruptedException {
         Stock stock = start();
 
-        assertThatThrownBy(() -> stock.transactional(() -> stock.locked(sell)))
+        assertThatThrownBy(() -> stock.transactional(() -> stock.locked(this::sell)))
                 .hasMessageContainingAll("Stock.locked", "released before the commit");
-        stock.both(() -> stock.locked(sell));
+        stock.both(() -> stock.locked(this::sell));
         stock.transactional(() -> {
             stock.locked(() -> {});
-            sell.run();
+            sell();
         });
 
         assertThat(jdbc.queryForList("SELECT id FROM sale")).hasSize(2);
@@ -97,10 +103,10 @@ class LockedInWrapperTransactionTest {
         Stock stock = start();
         try (Warnings warnings = new Warnings("io.coordkit.spring.internal.transaction.LockedInDsTransaction")) {
             stock.transactional(() -> {
-                stock.locked(count);
-                sell.run();
-                stock.locked(() -> spring.executeWithoutResult(status -> count.run()));
-                sell.run();
+                stock.locked(this::count);
+                sell();
+                stock.locked(() -> spring.executeWithoutResult(status -> count()));
+                sell();
             });
 
             assertThat(jdbc.queryForList("SELECT id FROM sale")).hasSize(2);
@@ -114,22 +120,22 @@ class LockedInWrapperTransactionTest {
         Runnable routed = () -> {
             DynamicDataSourceContextHolder.push("second");
             try {
-                sell.run();
+                sell();
             } finally {
                 DynamicDataSourceContextHolder.poll();
             }
         };
         List<Runnable> wrong = List.of(
-                sell,
+                this::sell,
                 routed,
                 () -> jdbc.queryForList("SELECT id FROM sale FOR UPDATE"),
-                () -> spring.executeWithoutResult(status -> sell.run()));
+                () -> spring.executeWithoutResult(status -> sell()));
 
         for (Runnable next : wrong) {
             assertThatThrownBy(() -> stock.transactional(() -> {
-                        sell.run();
+                        sell();
                         stock.locked(() -> {
-                            count.run();
+                            count();
                             next.run();
                         });
                     }))
