@@ -304,6 +304,28 @@ class CallerEntitiesTest {
     }
 
     @Test
+    void versionedCopy_thatMirrorsAnSqlUpdate_isReloaded() {
+        Order.Line tea = order.line("tea");
+
+        ownWrites(() -> {
+            new JdbcTemplate(pool).update("UPDATE line SET pieces = 5, version = version + 1 WHERE id = ?", tea.id);
+            tea.pieces = 5;
+        });
+
+        assertThat(storedAfterReceipt()).isEqualTo("new sent [web] [cup1, tea6]");
+    }
+
+    @Test
+    void versionedCopy_withAnotherChange_stillConflictsWithOtherWriters() {
+        Order.Line tea = order.line("tea");
+        new JdbcTemplate(pool).update("UPDATE line SET pieces = 7, version = version + 1 WHERE id = ?", tea.id);
+
+        ownWrites(() -> tea.pieces = 5);
+
+        assertThat(catchThrowable(this::storedAfterReceipt)).hasStackTraceContaining("OptimisticLock");
+    }
+
+    @Test
     void changedCopy_staysAttached_ifSqlHidesItsRow() {
         ownWrites(() -> {
             new JdbcTemplate(pool).update("UPDATE orders SET state = 'cancelled' WHERE id = ?", order.id);

@@ -105,6 +105,12 @@ public final class CallerEntities {
             if (mayRead) {
                 if (!isCommitted) {
                     undo.forEach(Runnable::run);
+                } else if (!session.isTransactionInProgress()) {
+                    EntityCopy.allOf(session).stream()
+                            .filter(copy -> !kept.contains(copy.entity) && !pending.contains(copy.entity))
+                            .filter(EntityCopy::mirrorsRow)
+                            .forEach(outdated::add);
+                    outdated.forEach(copy -> pending.add(copy.entity));
                 }
                 refresh(outdated, pending, isCommitted, writes::includesCollectionsOf);
                 session.afterOperation(true);

@@ -24,6 +24,7 @@ import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.engine.spi.Status;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.BasicType;
 import org.hibernate.type.CollectionType;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
@@ -145,6 +146,22 @@ final class EntityCopy {
         return !type.isVersioned()
                 && !type.optimisticLockStyle().isAllOrDirty()
                 && PropertyChanges.changedOneToOnes(entity, entry).findAny().isEmpty();
+    }
+
+    /**
+     * Whether the row already has one of the entity's unsaved values. The own writes have then updated the row with SQL,
+     * and a new version in it is no conflict. Reads the row only if there are such values.
+     */
+    boolean mirrorsRow() {
+        if (!mayBeChanged()) {
+            return false;
+        }
+        Type[] types = type.getPropertyTypes();
+        Object[] values = type.getValues(entity);
+        int[] changed =
+                changedIn(values).filter(i -> types[i] instanceof BasicType).toArray();
+        Object[] row = changed.length == 0 ? null : type.getDatabaseSnapshot(entry.getId(), session);
+        return row != null && IntStream.of(changed).anyMatch(i -> types[i].isEqual(values[i], row[i]));
     }
 
     private boolean isInserted(Object other, EntityWrites writes) {
