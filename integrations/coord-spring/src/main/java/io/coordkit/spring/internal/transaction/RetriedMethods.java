@@ -2,7 +2,7 @@ package io.coordkit.spring.internal.transaction;
 
 import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.logging.Throttle;
-import io.coordkit.spring.internal.entities.SessionChanges;
+import io.coordkit.spring.internal.entities.EntityChanges;
 import java.sql.SQLTransactionRollbackException;
 import java.util.function.BooleanSupplier;
 import org.aopalliance.intercept.MethodInterceptor;
@@ -87,7 +87,7 @@ public final class RetriedMethods implements BeanPostProcessor, SmartInitializin
                 transaction.refuse(conflict(call, failed.failure()));
             }
             BooleanSupplier changesEntities = OuterTransactions.HAS_HIBERNATE
-                    ? SessionChanges.fromNow(
+                    ? EntityChanges.fromNow(
                             TransactionSynchronizationManager.getResourceMap().values())
                     : () -> false;
             try {

@@ -15,14 +15,14 @@ import org.hibernate.engine.spi.Status;
  * entities that this code has loaded or persisted, so that the beginning takes constant time. Needs Hibernate and
  * {@code spring-orm}. Stateless.
  */
-public final class SessionChanges {
-    private SessionChanges() {}
+public final class EntityChanges {
+    private EntityChanges() {}
 
     /** Returns a check for the sessions among these resources of the current thread. */
     public static BooleanSupplier fromNow(Collection<Object> resources) {
         List<BooleanSupplier> checks = ViewSessions.among(resources).stream()
                 .filter(SessionImplementor::isTransactionInProgress)
-                .map(SessionChanges::fromNow)
+                .map(EntityChanges::fromNow)
                 .toList();
         return () -> checks.stream().anyMatch(BooleanSupplier::getAsBoolean);
     }
