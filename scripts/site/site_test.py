@@ -78,7 +78,7 @@ class SiteTest(unittest.TestCase):
 
     def test_the_home_page_says_what_coordkit_is(self):
         self.browser.open("index.html")
-        self.assertIn("A Java library for", self.browser.run("return document.querySelector('article p').innerText"))
+        self.assertIn("a Java toolkit for", self.browser.run("return document.querySelector('article p').innerText"))
 
     def test_the_meaning_of_a_setting_is_wide(self):
         self.browser.open("reference/settings.html")
