@@ -83,7 +83,7 @@ public interface Hold extends AutoCloseable {
     /**
      * Sets a new end for the {@linkplain Mutex#withLease lease} of this lock, and waits for the store's answer. The
      * token stays the same. So does the minimum time, which is the {@code atLeast} of
-     * {@link Mutex#withLease(Duration, Duration)}.
+     * {@link Mutex#withLease(Duration, Duration)}. For a {@link ReadWriteMutex}, this method does not call the store.
      *
      * @param atMost how long the lock lasts from now, 100 ms to 1 day. The new end may be earlier than the old one, but
      *     not earlier than the minimum time
@@ -104,6 +104,8 @@ public interface Hold extends AutoCloseable {
      * As {@link #extend(Duration)}, but also replaces the minimum time.
      *
      * @param atLeast how long the lock stays taken from now, even if this hold is closed earlier; zero to {@code atMost}
+     * @throws UnsupportedOperationException if this is a hold of a {@link ReadWriteMutex}, and {@code atLeast} is not
+     *     zero
      */
     default void extend(Duration atLeast, Duration atMost) throws InterruptedException {
         throw new UnsupportedOperationException(getClass().getName() + " has no lease");

@@ -82,9 +82,12 @@ public interface Mutex {
      * <p>With or without a lease, a name stands for the same lock in the store. So holders of both kinds exclude each
      * other.
      *
+     * <p>On one side of a {@link ReadWriteMutex}, the lease is a deadline in the client. The watchdog renews the lock
+     * until then, and the client then reports the loss and releases the lock. So this lock is lost in an outage that is
+     * longer than the TTL, and is free one TTL after its process has died.
+     *
      * @param atMost 100 ms to 1 day
      * @throws IllegalArgumentException if the time is out of range
-     * @throws UnsupportedOperationException if this is one side of a {@link ReadWriteMutex}
      */
     default Mutex withLease(Duration atMost) {
         return withLease(Duration.ZERO, atMost);
@@ -99,6 +102,8 @@ public interface Mutex {
      * <p>If no caller receives the lock, for example because {@code acquire} was interrupted, it is free at once.
      *
      * @param atLeast greater than the difference between the machines' clocks, and at most {@code atMost}
+     * @throws UnsupportedOperationException if this is one side of a {@link ReadWriteMutex}, and {@code atLeast} is not
+     *     zero
      */
     default Mutex withLease(Duration atLeast, Duration atMost) {
         throw new UnsupportedOperationException(getClass().getName() + " has no leases");

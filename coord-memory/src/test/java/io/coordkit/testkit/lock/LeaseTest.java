@@ -173,6 +173,42 @@ class LeaseTest {
     }
 
     @Test
+    void readWriteLease_isRenewedUntilItsEnd_whichAnExtensionMoves() throws Exception {
+        Hold hold = client.readWrite("job").read().withLease(ofMinutes(2)).acquire(ofSeconds(20));
+        Mutex writer = other.readWrite("job").write();
+        time.advance(ofSeconds(119));
+        assertThat(hold.remaining()).isEqualTo(ofSeconds(1));
+        hold.extend(ofHours(1));
+        time.advance(ofMinutes(5));
+        hold.extend(ofSeconds(1));
+        assertThat(writer.tryAcquire()).isEmpty();
+        time.advance(ofSeconds(1));
+        assertThat(writer.tryAcquire()).isPresent();
+        assertThatThrownBy(() -> hold.extend(ofHours(1))).hasMessageContaining("its lease is over");
+    }
+
+    @Test
+    void readWriteLease_isLostInAnOutageLongerThanTheTtl() throws Exception {
+        Hold hold = client.readWrite("job").write().withLease(ofHours(1)).acquire(ofSeconds(20));
+        store.stop();
+        time.advance(LockOptions.DEFAULTS.ttl());
+        store.start();
+        assertThatThrownBy(hold::check).hasMessageContaining("no renewal succeeded");
+    }
+
+    @Test
+    void readWriteLease_hasNoMinimumTime() throws Exception {
+        Mutex writer = client.readWrite("job").write();
+        Hold hold = writer.withLease(ofHours(1)).acquire(ofSeconds(20));
+        assertThatThrownBy(() -> writer.withLease(ofSeconds(1), ofHours(1)))
+                .isInstanceOf(UnsupportedOperationException.class)
+                .hasMessageContaining("minimum time");
+        assertThatThrownBy(() -> hold.extend(ofSeconds(1), ofHours(1)))
+                .isInstanceOf(UnsupportedOperationException.class)
+                .hasMessageContaining("minimum time");
+    }
+
+    @Test
     void asLock_isOneLockWithAndWithoutALease() {
         Lock outer = job.asLock();
         Lock inner = client.mutex("job").asLock();

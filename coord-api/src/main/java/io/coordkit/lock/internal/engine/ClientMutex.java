@@ -188,10 +188,11 @@ final class ClientMutex implements Mutex, AsyncAttempt {
 
     @Override
     public Mutex withLease(Duration atLeast, Duration atMost) {
+        FixedLease lease = new FixedLease(atLeast, atMost);
         if (id.isReadWrite()) {
-            throw new UnsupportedOperationException("Read-write locks have no leases");
+            lease.requireNoMinimum(id.label());
         }
-        return new ClientMutex(client, id.withLease(new FixedLease(atLeast, atMost)));
+        return new ClientMutex(client, id.withLease(lease));
     }
 
     @Override

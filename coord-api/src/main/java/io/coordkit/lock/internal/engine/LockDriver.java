@@ -50,7 +50,7 @@ final class LockDriver implements LockEffects {
         this.client = client;
         FixedLease lease = id.lease();
         LockOptions options = client.options;
-        if (lease == null) {
+        if (lease == null || id.isRenewed()) {
             this.timing = client.timing;
         } else {
             options = new LockOptions(lease.atMost(), 0);

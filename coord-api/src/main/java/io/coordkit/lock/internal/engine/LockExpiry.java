@@ -1,6 +1,7 @@
 package io.coordkit.lock.internal.engine;
 
 import java.time.Duration;
+import org.jspecify.annotations.Nullable;
 
 /**
  * When the lock of one {@link LockRequest} expires. The client cannot know the exact time, so it keeps two limits.
@@ -14,6 +15,7 @@ final class LockExpiry {
 
     private final LockTiming timing;
     private volatile long deadline;
+    private volatile @Nullable Long limit;
     private long forgottenBy;
     private long grantedAt;
     private long renewedAt;
@@ -35,7 +37,20 @@ final class LockExpiry {
 
     /** Returns how long the lock is certainly still held, even if no renewal succeeds. */
     Duration remaining() {
-        return Duration.ofNanos(Math.max(0, deadline - timing.now()));
+        Long last = limit;
+        long end = deadline;
+        return Duration.ofNanos(Math.max(0, (last != null && last - end < 0 ? last : end) - timing.now()));
+    }
+
+    /** Ends a renewed lock after the given time from now, even if its renewals succeed. Replaces an earlier limit. */
+    void limitTo(Duration time) {
+        limit = timing.now() + time.toNanos();
+    }
+
+    /** Returns whether the time of {@link #limitTo} ends before the lock would expire without renewals. */
+    boolean endsAtLimit() {
+        Long last = limit;
+        return last != null && last - deadline <= 0;
     }
 
     /** Returns whether the lock has certainly expired in the store. */

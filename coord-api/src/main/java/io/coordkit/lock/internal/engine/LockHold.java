@@ -13,6 +13,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The standard {@link Hold}. The first hold of a lock and the holds that were re-entered from it share one
@@ -81,17 +82,30 @@ final class LockHold implements Hold, AwaitedRelease {
 
     @Override
     public void extend(Duration atMost) throws InterruptedException {
-        extend(new LeaseExtension(lock, ownership.request(), null, atMost));
+        moveEnd(null, atMost);
     }
 
     @Override
     public void extend(Duration atLeast, Duration atMost) throws InterruptedException {
-        extend(new LeaseExtension(lock, ownership.request(), Objects.requireNonNull(atLeast, "atLeast"), atMost));
+        moveEnd(Objects.requireNonNull(atLeast, "atLeast"), atMost);
     }
 
-    private void extend(LeaseExtension extension) throws InterruptedException {
-        check();
-        extension.run(this);
+    private void moveEnd(@Nullable Duration atLeast, Duration atMost) throws InterruptedException {
+        LockRequest request = ownership.request();
+        if (lock.id().lease() != null && lock.id().isRenewed()) {
+            new FixedLease(atLeast == null ? Duration.ZERO : atLeast, atMost).requireNoMinimum(lock.label());
+            requireOpen();
+            lock.update(state -> {
+                if (state.stillHolds(request)) {
+                    request.endAfter(atMost);
+                }
+            });
+            check();
+        } else {
+            LeaseExtension extension = new LeaseExtension(lock, request, atLeast, atMost);
+            check();
+            extension.run(this);
+        }
     }
 
     @Override

@@ -10,7 +10,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Identifies a lock in a store by its name and kind.
  *
- * @param lease how long the lock stays taken, or null if it is renewed
+ * @param lease how long the lock stays taken, or null if it is held until its release
  */
 record LockId(String name, Kind kind, @Nullable FixedLease lease) {
 
@@ -43,7 +43,15 @@ record LockId(String name, Kind kind, @Nullable FixedLease lease) {
         return kind != Kind.MUTEX;
     }
 
-    /** Whether each waiter has a request of its own in the store, whatever the client's options are. */
+    /**
+     * Whether the watchdog renews the lock. The store keeps the lease of a mutex itself. The lease of a read-write lock
+     * is only a deadline in the client.
+     */
+    boolean isRenewed() {
+        return lease == null || isReadWrite();
+    }
+
+    /** Whether each holder has a request of its own in the store, whatever the client's options are. */
     boolean isSeparate() {
         return isReadWrite() || lease != null;
     }

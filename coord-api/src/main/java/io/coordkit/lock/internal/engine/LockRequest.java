@@ -227,6 +227,13 @@ final class LockRequest {
         schedule(remaining(), LockState::loseIfExpired);
     }
 
+    /** Reports the loss of a renewed lock after the given time. For the leases of read-write locks. */
+    void endAfter(Duration time) {
+        expiry.limitTo(time);
+        cancelTimer();
+        schedule(time, LockState::loseIfExpired);
+    }
+
     void lost() {
         phase = Phase.LOST;
     }

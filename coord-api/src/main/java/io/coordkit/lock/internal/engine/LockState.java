@@ -224,7 +224,10 @@ final class LockState {
             return;
         }
         held.deliverTo(next);
-        if (id.lease() != null) {
+        FixedLease lease = id.lease();
+        if (lease != null && id.isRenewed()) {
+            held.endAfter(lease.atMost());
+        } else if (lease != null) {
             held.endAtDeadline();
         }
         LockOwnership given = new LockOwnership(held, timing.now());
@@ -289,7 +292,8 @@ final class LockState {
         if (ownership == null || !ownership.request().remaining().isZero()) {
             return false;
         }
-        lose(id.lease() == null ? notRenewed(ownership.request().failures()) : "its lease is over");
+        LockRequest held = ownership.request();
+        lose(id.isRenewed() && !held.expiry().endsAtLimit() ? notRenewed(held.failures()) : "its lease is over");
         return true;
     }
 

@@ -14,7 +14,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 /**
  * Renews every lock that a client holds, a third of the TTL after the last renewal. Renewals that are due together are
  * sent in one batch. The watchdog also marks locks as lost when their deadline passes. One timer serves all locks. It
- * ticks four times per renewal interval, and only while the client holds a lock. Locks with a {@link FixedLease} are
+ * ticks four times per renewal interval, and only while the client holds a lock. Mutexes with a {@link FixedLease} are
  * not renewed. They get a {@link LeasePoll} instead, and have timers of their own for their deadlines. Thread-safe.
  */
 final class RenewalWatchdog {
@@ -33,7 +33,7 @@ final class RenewalWatchdog {
     }
 
     void watch(LockRequest request, LockDriver lock) {
-        if (lock.id().lease() == null) {
+        if (lock.id().isRenewed()) {
             watched.put(request, lock);
         } else {
             leases.put(request, new LeasePoll(lock, request, interval));
