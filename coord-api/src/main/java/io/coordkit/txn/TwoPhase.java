@@ -41,7 +41,9 @@ public interface TwoPhase extends TxnService {
 
         /**
          * Sets how long the transaction may stay undecided, including its body: 1 ms to 1 hour, 10 s by default. If the
-         * body takes longer, its connections are closed, and its locks are released.
+         * body takes longer, its connections are closed, and its locks are released. A statement that is still running
+         * then fails, and {@code run} throws an exception that names the timeout. No decision is stored in that case, so
+         * the gid can be run again.
          */
         TwoPhaseCall timeout(Duration timeout);
 
@@ -69,8 +71,23 @@ public interface TwoPhase extends TxnService {
         TwoPhaseCall threePhase();
 
         /**
-         * Runs {@code body}, which writes to databases and enlists remote participants. Then all branches prepare in
-         * parallel, the coordinator decides, and this method returns as soon as the decision is durable.
+         * Makes the enlisted participants prepare one after the other, in the order of {@code enlist}. By default, they
+         * prepare in parallel. The transaction's own databases always prepare in parallel.
+         *
+         * <p>A participant locks its rows while it prepares. If two transactions need the same rows at two participants,
+         * parallel prepares can deadlock until the timeout. To prevent that, use this option in all such transactions,
+         * and enlist the participants in the same order. The first phase then takes the sum of the participants' times.
+         *
+         * @throws UnsupportedOperationException if this is an implementation of your own that does not override it
+         */
+        default TwoPhaseCall prepareInOrder() {
+            throw new UnsupportedOperationException(getClass().getName() + " cannot prepare participants in order");
+        }
+
+        /**
+         * Runs {@code body}, which writes to databases and enlists remote participants. Then all branches prepare (in
+         * parallel, unless {@link #prepareInOrder} was called), the coordinator decides, and this method returns as soon
+         * as the decision is durable.
          *
          * <p>If this method is called inside the body of another transaction, on the same thread and coordinator, it
          * joins that outer transaction. The result is then {@link Outcome.Joined}. If this inner body fails, the outer

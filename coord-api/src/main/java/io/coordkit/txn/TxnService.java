@@ -75,6 +75,9 @@ public interface TxnService extends AutoCloseable {
      * <p>The code is {@link AbortCode#OTHER} if the log does not contain the cause, for example because its table lacks
      * the column {@code abort_code}.
      *
+     * <p>If the body of a two-phase commit has failed after its timeout, the transaction has no decision. The service that
+     * ran it then returns {@link AbortCode#TIMED_OUT} from its memory, until the gid runs there again or is decided.
+     *
      * @throws TxnException if the log cannot be read
      */
     default Optional<AbortCause> abortCause(String gid) {

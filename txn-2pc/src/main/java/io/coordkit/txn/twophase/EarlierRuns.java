@@ -1,10 +1,14 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.txn.AbortCause;
+import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.internal.TxnCommands;
+import io.coordkit.txn.twophase.internal.database.LatestSet;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.RejectedExecutionException;
@@ -16,17 +20,24 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Finds the outcome of an earlier run of a transaction, after the body of a later run has failed. Such a body often
- * fails just because the earlier run has committed, for example on a duplicate key. Thread-safe.
+ * Tells how earlier runs of a transaction have ended. This matters after the body of a later run has failed, which often
+ * happens just because an earlier run has committed, for example on a duplicate key. Thread-safe.
  */
 final class EarlierRuns implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(EarlierRuns.class);
     private static final Duration LEAST_WAIT = Duration.ofSeconds(1);
     private static final int THREADS = 8;
     private static final int QUEUE = 10_000;
+    private static final int TIMEOUTS_REMEMBERED = 1_000;
 
     private final ThreadPoolExecutor threads = Threads.ofOpener().pool("coordkit-2pc-outcome", THREADS, QUEUE);
     private final Function<String, Optional<TxnStatus>> outcomes;
+
+    /**
+     * The gids whose last run here has timed out in its body. Such a run writes no decision, so that a retry of its gid
+     * can commit.
+     */
+    private final Set<String> timedOut = LatestSet.of(TIMEOUTS_REMEMBERED);
 
     /** @param outcomes returns the outcome for a global id, and may block */
     EarlierRuns(Function<String, Optional<TxnStatus>> outcomes) {
@@ -53,6 +64,24 @@ final class EarlierRuns implements AutoCloseable {
                     TxnCommands.show(gid));
         }
         return Optional.empty();
+    }
+
+    /** Forgets how the last run of this gid has ended, because a new run begins. */
+    void runsAgain(String gid) {
+        timedOut.remove(gid);
+    }
+
+    /** Remembers that the body of a run has failed after its timeout. */
+    void timedOut(String gid) {
+        timedOut.add(gid);
+    }
+
+    /** Returns the cause if the gid's last run here has timed out in its body, and the gid is still undecided. May block. */
+    Optional<AbortCause> undecidedTimeout(String gid) {
+        if (timedOut.contains(gid) && outcomes.apply(gid).isPresent()) {
+            timedOut.remove(gid);
+        }
+        return timedOut.contains(gid) ? Optional.of(AbortCause.of(AbortCode.TIMED_OUT)) : Optional.empty();
     }
 
     @Override

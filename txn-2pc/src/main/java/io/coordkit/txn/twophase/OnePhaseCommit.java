@@ -88,7 +88,7 @@ final class OnePhaseCommit {
             database.discard(branch);
             reason = XaErrors.isConflict(e) // callers may show the reason to customers
                     ? ConflictRefusals.reason(database.name())
-                    : "database '" + database.name() + "' did not commit it" + XaErrors.exceededLimit(e);
+                    : "database '" + database.name() + "' did not commit it" + XaErrors.because(e);
             log.warn(
                     "{}: database '{}' did not commit it in one phase. Reading the outcome from that database. Cause: {}",
                     branch.xid(),

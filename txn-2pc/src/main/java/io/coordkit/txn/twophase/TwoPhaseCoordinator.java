@@ -146,7 +146,8 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
     public Optional<AbortCause> abortCause(String gid) {
         return super.abortCause(gid)
                 .or(() ->
-                        onePhase == null || super.outcome(gid).isPresent() ? Optional.empty() : onePhase.conflict(gid));
+                        onePhase == null || super.outcome(gid).isPresent() ? Optional.empty() : onePhase.conflict(gid))
+                .or(() -> earlierRuns.undecidedTimeout(gid));
     }
 
     @Override

@@ -1,6 +1,5 @@
 package io.coordkit.txn.twophase;
 
-import io.coordkit.CoordException.Kind;
 import io.coordkit.time.Scheduler;
 import io.coordkit.time.Scheduler.Scheduled;
 import io.coordkit.txn.LocalWork;
@@ -10,13 +9,13 @@ import io.coordkit.txn.TwoPhase.TwoPhaseCall;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
+import io.coordkit.txn.coordinator.internal.PrepareOrder;
 import io.coordkit.txn.coordinator.internal.TxnStart;
 import io.coordkit.txn.coordinator.internal.TxnTerms;
 import io.coordkit.txn.internal.OtherWorkException;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnNames;
 import io.coordkit.txn.twophase.internal.database.OpenDatabase;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -44,7 +43,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
     private final Scheduler scheduler;
     private final ThreadLocal<XaTransaction> current;
     private final AtomicInteger serial;
-    private TxnTerms terms = TxnTerms.DEFAULTS;
+    private TxnTerms terms = TxnTerms.DEFAULTS.withOrder(new PrepareOrder(this::isEnlisted, false));
 
     /**
      * @param onePhase commits transactions that use only one database; null to commit them in two phases as well
@@ -89,6 +88,16 @@ final class TwoPhaseRun implements TwoPhaseCall {
     }
 
     @Override
+    public TwoPhaseCall prepareInOrder() {
+        terms = terms.withOrder(new PrepareOrder(this::isEnlisted, true));
+        return this;
+    }
+
+    private boolean isEnlisted(TxnBranch branch) {
+        return !databases.containsKey(branch.participant());
+    }
+
+    @Override
     public <T> Outcome<T> run(TwoPhaseBody<T> body) throws InterruptedException {
         XaTransaction outer = current.get();
         if (outer != null) {
@@ -112,6 +121,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
             TwoPhaseBody<T> body, CoordinatorEngine.Runner<T> runner, @Nullable OnePhaseCommit committing)
             throws InterruptedException {
         TxnStart start = coordinator.start(terms);
+        earlierRuns.runsAgain(gid);
         long deadline = scheduler.nanoTime() + terms.timeout().toNanos();
         Supplier<Duration> timeLeft = () -> Duration.ofNanos(Math.max(0, deadline - scheduler.nanoTime()));
         XaTransaction tx = new XaTransaction(gid, coordinator, databases, start, timeLeft, serial);
@@ -122,6 +132,9 @@ final class TwoPhaseRun implements TwoPhaseCall {
             try {
                 value = inside(body, tx);
             } catch (RuntimeException failure) {
+                if (tx.isOverdue()) {
+                    earlierRuns.timedOut(gid);
+                }
                 tx.rollback();
                 end.cancel();
                 return earlierOutcome(tx, timeLeft.get(), failure);
@@ -188,7 +201,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
 
     private <T> T join(TwoPhaseBody<T> body, XaTransaction outer) {
         try {
-            return call(body, outer);
+            return BodyFailures.call(body, outer);
         } catch (Throwable e) { // code in other languages may throw checked exceptions too
             outer.fail(gid, e);
             throw e;
@@ -198,24 +211,12 @@ final class TwoPhaseRun implements TwoPhaseCall {
     private <T> T inside(TwoPhaseBody<T> body, XaTransaction tx) {
         current.set(tx);
         try {
-            T value = call(body, tx);
+            T value = BodyFailures.call(body, tx);
             tx.requireWhole();
             return value;
         } finally {
             current.remove();
             tx.close();
-        }
-    }
-
-    private static <T> T call(TwoPhaseBody<T> body, XaTransaction tx) {
-        try {
-            return body.run(tx);
-        } catch (SQLException e) {
-            throw new TxnException(
-                    Kind.REFUSED,
-                    "The body of transaction '" + tx.gid() + "' failed, and the writes of this run were rolled back: "
-                            + e.getMessage(),
-                    e);
         }
     }
 }

@@ -163,7 +163,7 @@ public final class XaTransaction implements TwoPhaseTransaction {
                     readOnly.contains(resource),
                     timeLeft);
         } catch (TxnException e) {
-            throw timeLeft.get().isZero() ? new TxnException(Kind.REFUSED, outOfTime() + ". " + e.getMessage(), e) : e;
+            throw isOverdue() ? new TxnException(Kind.REFUSED, outOfTime() + ". " + e.getMessage(), e) : e;
         }
         synchronized (begun) {
             if (expired || returned) { // while this thread waited for the connection
@@ -175,6 +175,19 @@ public final class XaTransaction implements TwoPhaseTransaction {
                     new TxnBranch(branch.xid().branch(), resource, branch.xid().payload()));
         }
         return branch;
+    }
+
+    /** Whether the timeout has passed. */
+    boolean isOverdue() {
+        return timeLeft.get().isZero();
+    }
+
+    /** Whether {@link #connection} has returned this connection. */
+    @SuppressWarnings("ReferenceEquality") // a connection that was taken back may reject equals
+    boolean hasLent(Connection connection) {
+        synchronized (begun) {
+            return begun.values().stream().anyMatch(branch -> branch.lent() == connection);
+        }
     }
 
     private String outOfTime() {

@@ -32,10 +32,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The first phase of one transaction: asks all branches for their votes, in parallel. Most transactions have one round
- * of calls. A three-phase commit has two, and the second begins when all branches have answered in the first. A call
- * without an answer is repeated until the deadline. This is safe, because participants recognise repeated calls. The
- * first refusal ends the phase.
+ * The first phase of one transaction: asks all branches for their votes, in parallel unless the {@link PrepareOrder}
+ * says otherwise. Most transactions have one round of calls. A three-phase commit has two, and the second begins when
+ * all branches have answered in the first. A call without an answer is repeated until the deadline. This is safe,
+ * because participants recognise repeated calls. The first refusal ends the phase.
  *
  * <p>The deadline is measured by a monotonic clock. The transaction log has the same deadline by its own clock, and
  * writes no commit after it. Thread-safe.
@@ -48,27 +48,28 @@ final class FirstPhase {
     private final TxnOrigin origin;
     private final long endNanos;
     private final List<Operation> rounds;
+    private final PrepareOrder order;
     private final CoordinatorRuntime runtime;
     private final CompletableFuture<ProposedDecision> verdict = new CompletableFuture<>();
-    /** The branches that have not voted yes in this round, by their ids. */
+    /** The branches that have had their turn and have not voted yes in this round, by their ids. */
     private final Map<String, MissingVote> missing = new ConcurrentSkipListMap<>();
 
     private final Set<TxnBranch> readOnly = ConcurrentHashMap.newKeySet();
+    private volatile List<TxnBranch> started = List.of();
     private volatile boolean late;
 
     /**
      * @param context the transaction and its trace
      * @param origin tells participants who calls; it contains the same deadline by the transaction log's clock
      * @param endNanos the deadline, as a time of {@link CoordinatorRuntime#nanoTime}
-     * @param rounds the operations that the branches are asked to do, one for each round
      */
-    FirstPhase(
-            LogContext context, TxnOrigin origin, long endNanos, List<Operation> rounds, CoordinatorRuntime runtime) {
+    FirstPhase(LogContext context, TxnOrigin origin, long endNanos, TxnTerms terms, CoordinatorRuntime runtime) {
         this.gid = context.gid();
         this.context = CallContext.here(context);
         this.origin = origin;
         this.endNanos = endNanos;
-        this.rounds = rounds;
+        this.rounds = terms.rounds();
+        this.order = terms.order();
         this.runtime = runtime;
     }
 
@@ -95,6 +96,7 @@ final class FirstPhase {
     /** Begins the first round. */
     void start(List<TxnBranch> branches) {
         late = isOver(left());
+        started = branches;
         ask(branches, 0);
     }
 
@@ -124,11 +126,15 @@ final class FirstPhase {
 
     private void timedOut() {
         List<MissingVote> votes = List.copyOf(missing.values());
+        Optional<PrepareOrder.LockWait> wait = order.lockWait(started, votes);
+        String likelyCause = wait.map(lock -> ". Likely cause: " + lock.cause()).orElse("");
         log.warn(
-                "Transaction {} is aborted at its deadline: {}",
+                "Transaction {} is aborted at its deadline: {}{}{}",
                 gid,
-                votes.stream().map(MissingVote::toString).collect(Collectors.joining("; ")));
-        verdict.complete(MissingVote.abort(votes));
+                votes.stream().map(MissingVote::toString).collect(Collectors.joining("; ")),
+                likelyCause,
+                wait.map(lock -> ". " + lock.remedy()).orElse(""));
+        verdict.complete(MissingVote.abort(votes, likelyCause));
     }
 
     private void ask(List<TxnBranch> branches, int round) {
@@ -136,8 +142,9 @@ final class FirstPhase {
             verdict.complete(ProposedDecision.COMMIT);
             return;
         }
-        branches.forEach(branch -> missing(branch, Reason.NOT_CALLED, "not called yet"));
-        AtomicInteger open = new AtomicInteger(branches.size());
+        List<List<TxnBranch>> queues = (round == 0 ? order : PrepareOrder.NONE).queues(branches);
+        queues.forEach(queue -> missing(queue.get(0), Reason.NOT_CALLED, "not called yet"));
+        AtomicInteger open = new AtomicInteger(queues.size());
         Runnable done = () -> {
             if (open.decrementAndGet() == 0) {
                 ask(
@@ -147,11 +154,22 @@ final class FirstPhase {
                         round + 1);
             }
         };
-        Operation operation = rounds.get(round);
-        for (TxnBranch branch : branches) {
-            BranchEndpoint endpoint = runtime.participants().get(branch.participant());
-            new Question(branch, endpoint, operation, done, no -> refused(branch, operation, no)).attempt(1);
-        }
+        queues.forEach(queue -> askInTurn(queue, 0, rounds.get(round), done));
+    }
+
+    /** Asks the branch at this position, and then the following ones. Runs {@code done} if all have voted yes. */
+    private void askInTurn(List<TxnBranch> queue, int position, Operation operation, Runnable done) {
+        TxnBranch branch = queue.get(position);
+        Runnable onYes = position + 1 == queue.size() ? done : () -> passTurn(queue, position + 1, operation, done);
+        BranchEndpoint endpoint = runtime.participants().get(branch.participant());
+        new Question(branch, endpoint, operation, onYes, no -> refused(branch, operation, no)).attempt(1);
+    }
+
+    /** Changes the thread, because a long queue of endpoints that answer at once would overflow the stack. */
+    private void passTurn(List<TxnBranch> queue, int position, Operation operation, Runnable done) {
+        TxnBranch next = queue.get(position);
+        missing(next, Reason.NOT_CALLED, "not called yet");
+        runtime.threads().onCallThread(next.participant(), () -> askInTurn(queue, position, operation, done));
     }
 
     private void missing(TxnBranch branch, Reason reason, String details) {

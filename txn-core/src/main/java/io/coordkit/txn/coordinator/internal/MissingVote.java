@@ -39,8 +39,17 @@ record MissingVote(TxnBranch branch, Reason reason, String details) {
         }
     }
 
-    /** Proposes to abort a transaction at its deadline, because these votes are missing. */
-    static ProposedDecision abort(List<MissingVote> missing) {
+    /** Whether a wait for a locked row would look like this. */
+    boolean mayWaitForLock() {
+        return reason == Reason.SILENT || reason == Reason.BUSY;
+    }
+
+    /**
+     * Proposes to abort a transaction at its deadline, because these votes are missing.
+     *
+     * @param likelyCause the end of the abort's reason; may be empty
+     */
+    static ProposedDecision abort(List<MissingVote> missing, String likelyCause) {
         boolean busy =
                 missing.stream().allMatch(vote -> vote.reason == Reason.NOT_CALLED || vote.reason == Reason.BUSY);
         String first = missing.stream()
@@ -49,7 +58,8 @@ record MissingVote(TxnBranch branch, Reason reason, String details) {
                 .orElse("");
         return ProposedDecision.abort(
                 new AbortCause(busy && !first.isEmpty() ? AbortCode.BUSY : AbortCode.TIMED_OUT, first, ""),
-                missing.stream().map(MissingVote::forCaller).distinct().collect(Collectors.joining("; ")));
+                missing.stream().map(MissingVote::forCaller).distinct().collect(Collectors.joining("; "))
+                        + likelyCause);
     }
 
     private String forCaller() {

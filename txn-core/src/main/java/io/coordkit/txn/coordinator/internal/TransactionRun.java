@@ -47,8 +47,7 @@ final class TransactionRun implements OpenRun {
         this.began = began;
         this.context = LogContext.here(gid);
         long end = began.nanos() + began.terms().timeout().toNanos();
-        this.phase = new FirstPhase(
-                context, runtime.origin(1, began.deadline()), end, began.terms().rounds(), runtime);
+        this.phase = new FirstPhase(context, runtime.origin(1, began.deadline()), end, began.terms(), runtime);
     }
 
     FirstPhase phase() {

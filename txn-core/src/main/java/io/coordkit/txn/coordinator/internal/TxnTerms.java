@@ -10,8 +10,9 @@ import java.util.List;
  * @param timeout how long the transaction may stay undecided
  * @param phase2Timeout the maximum wait, after the decision, until every branch has acknowledged it; zero for no wait
  * @param rounds the operations that all branches are asked to do before the decision, one after the other
+ * @param order the order of the calls in the first round
  */
-public record TxnTerms(Duration timeout, Duration phase2Timeout, List<Operation> rounds) {
+public record TxnTerms(Duration timeout, Duration phase2Timeout, List<Operation> rounds, PrepareOrder order) {
     /** A timeout of 10 s, no wait after the decision, and one round of calls. */
     public static final TxnTerms DEFAULTS = new TxnTerms(Duration.ofSeconds(10), Duration.ZERO, List.of(Operation.TRY));
 
@@ -22,12 +23,22 @@ public record TxnTerms(Duration timeout, Duration phase2Timeout, List<Operation>
         rounds = List.copyOf(rounds);
     }
 
+    /** Options with which all branches are called in parallel. */
+    public TxnTerms(Duration timeout, Duration phase2Timeout, List<Operation> rounds) {
+        this(timeout, phase2Timeout, rounds, PrepareOrder.NONE);
+    }
+
+    /** The same options with another order of the calls. */
+    public TxnTerms withOrder(PrepareOrder newOrder) {
+        return new TxnTerms(timeout, phase2Timeout, rounds, newOrder);
+    }
+
     /**
      * The same options for a three-phase commit, which has two rounds. In the second round, all branches are told that
      * all have voted yes.
      */
     public TxnTerms threePhase() {
-        return new TxnTerms(timeout, phase2Timeout, List.of(Operation.CAN_COMMIT, Operation.PRE_COMMIT));
+        return new TxnTerms(timeout, phase2Timeout, List.of(Operation.CAN_COMMIT, Operation.PRE_COMMIT), order);
     }
 
     /** Whether this is a three-phase commit, in which the branches learn the result of the vote before the decision. */
@@ -41,7 +52,7 @@ public record TxnTerms(Duration timeout, Duration phase2Timeout, List<Operation>
      * @param newTimeout 1 ms to 1 hour
      */
     public TxnTerms withTimeout(Duration newTimeout) {
-        return new TxnTerms(checked("timeout", newTimeout), phase2Timeout, rounds);
+        return new TxnTerms(checked("timeout", newTimeout), phase2Timeout, rounds, order);
     }
 
     /**
@@ -50,7 +61,7 @@ public record TxnTerms(Duration timeout, Duration phase2Timeout, List<Operation>
      * @param newPhase2Timeout 1 ms to 1 hour
      */
     public TxnTerms withPhase2Timeout(Duration newPhase2Timeout) {
-        return new TxnTerms(timeout, checked("awaitPhase2", newPhase2Timeout), rounds);
+        return new TxnTerms(timeout, checked("awaitPhase2", newPhase2Timeout), rounds, order);
     }
 
     private static Duration checked(String field, Duration value) {

@@ -146,7 +146,7 @@ public final class RestrictedConnection {
                     throw DriverCalls.refusal(
                             method,
                             "The connection of transaction '" + keeper.name()
-                                    + "' is unavailable: the transaction's body has returned");
+                                    + "' is unavailable: the transaction's body has returned, or has run out of time");
             };
         }
         try {

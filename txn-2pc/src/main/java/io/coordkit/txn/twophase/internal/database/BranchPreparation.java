@@ -74,7 +74,7 @@ final class BranchPreparation {
                         ? ConflictRefusals.refusal(database)
                         : new BranchReply.Refused(
                                 BranchReply.Code.BUSINESS,
-                                "database '" + database + "' rolled back its changes" + XaErrors.exceededLimit(e));
+                                "database '" + database + "' rolled back its changes" + XaErrors.because(e));
             }
             throw XaErrors.unanswered(database, "prepare", xid, e);
         }

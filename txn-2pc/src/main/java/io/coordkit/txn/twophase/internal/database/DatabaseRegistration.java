@@ -198,7 +198,24 @@ final class DatabaseRegistration {
         boolean isNew = name.claim(session, database.name());
         String owner = name.owner(session);
         requireRecovery(server, session);
+        if (server.isBehindPooler(session)) {
+            warnOfPooler();
+        }
         return new Facts(server, tables, name, owner, isNew, isolation == Connection.TRANSACTION_SERIALIZABLE);
+    }
+
+    /** The size of the pooler's pool is known only to its administrators, so it cannot be checked here. */
+    private void warnOfPooler() {
+        log.warn(
+                "Database '{}' is behind a connection pooler such as PgBouncer, and this process runs up to {} two-phase"
+                        + " transactions there at once. If those that wait for a prepared row take all the pooler's"
+                        + " server connections, the commit gets none, and all clients of that pool hang until a timeout."
+                        + " Connect directly, or keep the sum of this limit over all processes below the pooler's pool"
+                        + " size, which is 20 by default in PgBouncer. The limit is"
+                        + " coordkit.two-phase.databases.{}.max-connections, or XaDatabase.withMaxConnections",
+                database.name(),
+                database.maxConnections(),
+                database.name());
     }
 
     private void requireRecovery(XaServer server, XaSession session) throws SQLException {

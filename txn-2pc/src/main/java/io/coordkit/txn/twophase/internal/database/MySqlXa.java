@@ -84,7 +84,7 @@ final class MySqlXa implements XaServer {
                         this,
                         session,
                         session.xa(),
-                        session.connection(),
+                        SqlSavepoints.around(session.connection(), "`"),
                         row.getLong(1),
                         token,
                         "SET ROLE " + quoted(row.getString(2)),

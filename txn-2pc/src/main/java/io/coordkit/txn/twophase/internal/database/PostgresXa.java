@@ -102,6 +102,13 @@ final class PostgresXa implements XaServer {
     }
 
     @Override
+    public boolean isBehindPooler(Statements sql) throws SQLException {
+        return DriverTypes.unwrap(sql.connection(), "org.postgresql.PGConnection")
+                        .isPresent()
+                && !isDirect(sql);
+    }
+
+    @Override
     public String randomOrder() {
         return "RANDOM()";
     }
@@ -141,7 +148,7 @@ final class PostgresXa implements XaServer {
         // A function may reset the limits unseen, so each branch that can commit sets them again for the next one.
         String limitsAgain = beginsLazily ? "; " + sessionLimits : "";
         String ownRole = session.one(row -> row.getString(1), OWN_ROLE) + limitsAgain;
-        Connection forBody = PostgresXaSession.around(session.connection());
+        Connection forBody = SqlSavepoints.around(session.connection(), "\"");
         PostgresXaResource xa = new PostgresXaResource(session);
         PooledXa.CheckedPrepare checkedPrepare = ownRoleWithoutPlan(session)
                 .map(restore -> xa.preparingAfter(CHECK_CONSTRAINTS.set() + "; " + restore + limitsAgain))

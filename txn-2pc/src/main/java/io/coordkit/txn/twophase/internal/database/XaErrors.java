@@ -5,13 +5,16 @@ import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.internal.CallFailedException;
 import io.coordkit.txn.spi.BranchReply;
-import java.util.List;
+import java.sql.SQLException;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 
 /** Tells what the failure of an XA call means for the branch. */
 public final class XaErrors {
+    private static final String OUT_OF_MEMORY = "53200";
+
     private XaErrors() {}
 
     /** Whether the database has rolled the branch back. */
@@ -24,19 +27,42 @@ public final class XaErrors {
      * connection does not count, although the lent connection reports it like a conflict.
      */
     public static boolean isConflict(Throwable failure) {
-        List<Throwable> causes =
-                Stream.iterate(failure, Objects::nonNull, Throwable::getCause).toList();
-        return causes.stream().map(SqlFailureKind::of).noneMatch(SqlFailureKind.LOST_CONNECTION::equals)
-                && causes.stream()
+        return !hasLostConnection(failure)
+                && causes(failure)
                         .anyMatch(cause -> SqlFailureKind.of(cause).isContention()
                                 || (cause instanceof XAException xa && xa.errorCode == XAException.XA_RBDEADLOCK));
     }
 
-    /** The end of an abort's reason, if a time limit of the server has ended the branch. Otherwise empty. */
-    public static String exceededLimit(Throwable failure) {
-        return SqlFailureKind.exceededLimit(failure)
-                .map(limit -> ", because its " + limit + " had passed")
-                .orElse("");
+    /**
+     * The end of an abort's reason, if the branch has failed because of the server or the network: a timeout of the
+     * server, a lost connection, or too many prepared transactions. Otherwise empty.
+     */
+    public static String because(Throwable failure) {
+        Optional<String> limit = SqlFailureKind.exceededLimit(failure);
+        if (limit.isPresent()) {
+            return ", because its " + limit.get() + " had passed";
+        }
+        if (hasLostConnection(failure)) {
+            return ", because the connection to it was lost";
+        }
+        return causes(failure).anyMatch(XaErrors::isTooManyPrepared)
+                ? ", because its server has reached max_prepared_transactions"
+                : "";
+    }
+
+    private static Stream<Throwable> causes(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
+    }
+
+    private static boolean hasLostConnection(Throwable failure) {
+        return causes(failure).map(SqlFailureKind::of).anyMatch(SqlFailureKind.LOST_CONNECTION::equals);
+    }
+
+    /** PostgreSQL reports this as a lack of memory. Its hint names the setting in every language. */
+    private static boolean isTooManyPrepared(Throwable failure) {
+        return failure instanceof SQLException sql
+                && OUT_OF_MEMORY.equals(sql.getSQLState())
+                && String.valueOf(sql.getMessage()).matches("(?s).*prepared[ _]transactions.*");
     }
 
     /**

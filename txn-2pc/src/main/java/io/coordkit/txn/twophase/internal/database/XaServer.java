@@ -35,6 +35,11 @@ public interface XaServer {
      */
     Optional<String> schemaName(Statements sql) throws SQLException;
 
+    /** Whether the connection is known to lead to a pooler, whose clients share few sessions of the server. */
+    default boolean isBehindPooler(Statements sql) throws SQLException {
+        return false;
+    }
+
     /** An expression by which a query sorts its rows at random. */
     String randomOrder();
 

@@ -12,29 +12,32 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Adds savepoints to a connection of PostgreSQL's XA driver, by SQL statements. Work needs savepoints to continue after
- * a failed statement, but some versions of the driver refuse to set them in a branch, and others to return to them. As
- * thread-safe as the driver's connection.
+ * Adds savepoints to a connection of an XA driver, by SQL statements. Work needs savepoints to continue after a failed
+ * statement. The servers allow them in a branch, but MySQL Connector/J and some versions of PostgreSQL's driver reject
+ * the JDBC calls. As thread-safe as the driver's connection.
  */
-final class PostgresXaSession implements InvocationHandler {
+final class SqlSavepoints implements InvocationHandler {
     private final Connection driver;
+    private final String quote;
     private final AtomicInteger savepoints = new AtomicInteger();
 
-    private PostgresXaSession(Connection driver) {
+    private SqlSavepoints(Connection driver, String quote) {
         this.driver = driver;
+        this.quote = quote;
     }
 
-    static Connection around(Connection driver) {
+    /** @param quote the character that quotes identifiers on this server */
+    static Connection around(Connection driver, String quote) {
         return (Connection) Proxy.newProxyInstance(
-                PostgresXaSession.class.getClassLoader(),
+                SqlSavepoints.class.getClassLoader(),
                 new Class<?>[] {Connection.class},
-                new PostgresXaSession(driver));
+                new SqlSavepoints(driver, quote));
     }
 
     /** @param name null if the caller has not named it */
     private record Mark(int number, @Nullable String name) implements Savepoint {
-        String quoted() {
-            return '"' + (name == null ? "coordkit " + number : name.replace("\"", "\"\"")) + '"';
+        String quoted(String quote) {
+            return quote + (name == null ? "coordkit " + number : name.replace(quote, quote + quote)) + quote;
         }
 
         @Override
@@ -59,11 +62,12 @@ final class PostgresXaSession implements InvocationHandler {
         Object argument = arguments == null ? null : arguments[0];
         if (method.getName().equals("setSavepoint")) {
             Mark mark = new Mark(savepoints.incrementAndGet(), (String) argument);
-            execute("SAVEPOINT " + mark.quoted());
+            execute("SAVEPOINT " + mark.quoted(quote));
             return mark;
         }
         if (argument instanceof Mark mark) {
-            execute((method.getName().equals("rollback") ? "ROLLBACK TO " : "RELEASE ") + mark.quoted());
+            String verb = method.getName().equals("rollback") ? "ROLLBACK TO" : "RELEASE";
+            execute(verb + " SAVEPOINT " + mark.quoted(quote));
             return null;
         }
         try {
