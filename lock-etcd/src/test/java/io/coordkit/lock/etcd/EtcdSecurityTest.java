@@ -92,12 +92,13 @@ class EtcdSecurityTest {
     @Test
     void wrongCredentials_areReportedInOneLine() {
         assertRefused(
-                () -> open("root:wrong", certificates.ca()), "authentication failed, invalid user ID or password");
+                () -> open("root:wrong", certificates.ca()),
+                "invalid user ID or password. Correct the user and the password");
         assertRefused(
                 () -> open("root:" + ESCAPED, certificates.strangersCa()), "unable to find valid certification path");
         assertRefused(
                 () -> EtcdLocks.connect("etcds://" + server.address()), "unable to find valid certification path");
-        assertRefused(() -> EtcdLocks.connect("etcd://" + server.address()), server.address());
+        assertRefused(() -> EtcdLocks.connect("etcd://" + server.address()), "begin with etcds://");
         assertThatThrownBy(() -> open("root:" + ESCAPED, Path.of("none.pem")))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("none.pem");

@@ -72,7 +72,7 @@ public final class EtcdConnection {
                 .keepaliveWithoutCalls(false) // etcd closes the connections of idle clients that ping
                 .retryDelay(RETRY_MILLIS)
                 .retryMaxDelay(RETRY_MILLIS * 10)
-                .interceptors(List.of(new Deadlines(), new DirectAnswers()));
+                .interceptors(List.of(new Deadlines(), new DirectAnswers(), new WrongSchemeHint(address)));
         account.user()
                 .ifPresent(user -> builder.user(bytes(user))
                         .password(bytes(account.password().orElseThrow()))

@@ -3,6 +3,7 @@ package io.coordkit.etcd.internal;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.classpath.VersionConflict;
+import io.coordkit.internal.logging.LogText;
 import io.etcd.jetcd.common.exception.ErrorCode;
 import io.etcd.jetcd.common.exception.EtcdException;
 import io.grpc.Status;
@@ -43,10 +44,23 @@ public final class EtcdFailures {
         if (isLeaseGone(failure)) {
             return new LeaseGone(root(failure));
         }
+        String reason = describe(failure, limit);
         return new BackendUnreachableException(
-                "etcd " + (isRefusal(failure) ? "refused" : "did not answer") + " a " + what + ": "
-                        + describe(failure, limit),
+                isRefusal(failure)
+                        ? "etcd refused a " + what + ": " + reason + remedy(reason)
+                        : "etcd did not answer a " + what + ": " + reason,
                 root(failure));
+    }
+
+    /** Returns further sentences for a refusal that the account has caused, and otherwise an empty text. */
+    private static String remedy(String reason) {
+        if (reason.contains("permission denied")) {
+            return ". The account lacks rights on Coordkit's keys. Grant its role readwrite on the keys under ck/,"
+                    + " or under PREFIX/ck/ if key-prefix is set";
+        }
+        return reason.contains("authentication") || reason.contains("user name is empty")
+                ? ". Correct the user and the password"
+                : "";
     }
 
     /** Returns whether the call had no answer, so that another member of the cluster may answer it. */
@@ -103,23 +117,24 @@ public final class EtcdFailures {
         return status.getCode() == Status.Code.UNAUTHENTICATED && cause != null ? code(cause) : status.getCode();
     }
 
-    private static String describe(Throwable failure, Duration limit) {
+    /**
+     * Returns the reason for a failure in one line, without advice.
+     *
+     * @param limit how long the caller has waited for an answer
+     */
+    public static String describe(Throwable failure, Duration limit) {
         Throwable root = root(failure);
         if (root instanceof TimeoutException) {
             return "no answer within " + limit;
         }
-        StringBuilder text = new StringBuilder(firstLine(root));
+        StringBuilder text = new StringBuilder(LogText.brief(root));
         for (Throwable cause = root.getCause(); cause != null; cause = cause.getCause()) {
-            String line = firstLine(cause);
+            String line = LogText.brief(cause);
             if (text.indexOf(line) < 0) {
                 text.append(": ").append(line);
             }
         }
         return text.toString();
-    }
-
-    private static String firstLine(Throwable failure) {
-        return String.valueOf(failure.getMessage()).lines().findFirst().orElse("no message");
     }
 
     private static Throwable root(Throwable failure) {

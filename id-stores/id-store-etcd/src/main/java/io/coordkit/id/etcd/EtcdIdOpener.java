@@ -55,10 +55,7 @@ final class EtcdIdOpener {
     private static void checkLogin(EtcdAddress address, BackendUnreachableException failure) {
         Throwable cause = failure.getCause();
         if (cause != null && EtcdFailures.isAccountRefused(cause)) {
-            throw new ConfigurationException(
-                    address.withoutPassword() + ": " + failure.getMessage()
-                            + ". Correct the user and the password, or the user's rights in etcd",
-                    failure);
+            throw new ConfigurationException(address.withoutPassword() + ": " + failure.getMessage(), failure);
         }
     }
 }

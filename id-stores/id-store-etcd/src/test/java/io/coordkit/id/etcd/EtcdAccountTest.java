@@ -34,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -59,7 +60,7 @@ class EtcdAccountTest {
         uri = "etcds://" + server.address();
         try (Client anybody = connect(Map.of())) {
             Auth auth = anybody.getAuthClient();
-            for (String user : List.of("root", "client", "shop", "rotating")) {
+            for (String user : List.of("root", "client", "shop", "rotating", "demoted")) {
                 auth.userAdd(bytes(user), bytes("first")).join();
                 auth.roleAdd(bytes(user)).join();
                 auth.roleGrantPermission(bytes(user), bytes(user + "/"), bytes(user + "0"), Permission.Type.READWRITE)
@@ -157,13 +158,55 @@ class EtcdAccountTest {
         Map<String, String> account = Map.of("user", "shop", "password", "first", "key-prefix", "client");
         assertThatThrownBy(() -> Locks.open(uri, settings("", account), CoordObserver.NONE))
                 .isInstanceOf(BackendUnreachableException.class)
-                .hasMessageContaining("permission denied");
+                .hasMessageContainingAll("permission denied", "readwrite", "key-prefix");
         assertThatThrownBy(() -> RangeAllocators.open(uri, settings("", account)))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("permission denied");
+                .hasMessageContainingAll("permission denied", "readwrite", "key-prefix");
         assertThatThrownBy(() -> WorkerLeases.open(uri, settings("worker-", account)))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("permission denied");
+                .hasMessageContainingAll("permission denied", "readwrite", "key-prefix");
+    }
+
+    @Test
+    void rightsThatAreWithdrawnLater_areNamedWithTheRemedy() throws Exception {
+        Map<String, String> account = Map.of("user", "demoted", "password", "first", "key-prefix", "demoted");
+        try (Application application = Application.open(account)) {
+            root.getAuthClient()
+                    .roleGrantPermission(bytes("demoted"), bytes("demoted/"), bytes("demoted0"), Permission.Type.READ)
+                    .join();
+            List<ThrowingCallable> writes = List.of(
+                    () -> application.locks().readWrite("job").write().tryAcquire(),
+                    () -> application.ranges().allocate("order"),
+                    () -> application.workers().acquire("order", 64, WINDOW));
+            writes.forEach(
+                    write -> assertThatThrownBy(write).hasMessageContainingAll("permission denied", "readwrite"));
+        }
+    }
+
+    @Test
+    void plainUriForATlsPort_namesTheRightScheme() {
+        String hint = "expects TLS. If so, make the URI begin with etcds:// instead of etcd://";
+        assertEachUseFails("etcd://" + server.address(), hint);
+        assertEachUseFails("etcd://shop:first@" + server.address(), hint);
+    }
+
+    @Test
+    void tlsUriForAPlainPort_namesTheRightScheme() {
+        assertEachUseFails(
+                "etcds://" + Servers.shared().etcd().address(),
+                "does not use TLS. If so, make the URI begin with etcd:// instead of etcds://");
+    }
+
+    private static void assertEachUseFails(String address, String hint) {
+        List<ThrowingCallable> uses = List.of(
+                () -> Locks.open(address, Settings.NONE, CoordObserver.NONE),
+                () -> WorkerLeases.open(address, Settings.NONE),
+                () -> {
+                    try (RangeAllocator ranges = RangeAllocators.open(address, Settings.NONE)) {
+                        ranges.allocate("order");
+                    }
+                });
+        uses.forEach(use -> assertThatThrownBy(use).hasMessageEndingWith(hint));
     }
 
     /** A new password ends the user's tokens, so each client must log in again. */

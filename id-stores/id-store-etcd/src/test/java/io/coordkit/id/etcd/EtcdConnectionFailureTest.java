@@ -17,6 +17,7 @@ import io.grpc.Channel;
 import io.grpc.ClientCall;
 import io.grpc.ClientInterceptor;
 import io.grpc.MethodDescriptor;
+import java.net.URI;
 import java.util.List;
 import java.util.UUID;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -40,6 +41,20 @@ class EtcdConnectionFailureTest {
             } while (hanging.requestedBytes() - before < 500);
             hanging.cut();
             assertThat(ranges.allocate(tag).from()).isGreaterThanOrEqualTo(end);
+        }
+    }
+
+    /** The load balancer accepts connections and closes them, as a port with TLS does. */
+    @Test
+    void connectionThatClosesAfterAnAnswer_isNotBlamedOnTls() {
+        TcpProxy member = TcpProxy.to(server.port());
+        try (TcpProxy balancer =
+                        TcpProxy.to(URI.create("etcd://" + member.address()).getPort());
+                RangeAllocator ranges = RangeAllocators.open("etcd://" + balancer.address(), Settings.NONE)) {
+            String tag = UUID.randomUUID().toString();
+            ranges.allocate(tag);
+            member.close();
+            assertThatThrownBy(() -> ranges.allocate(tag)).hasMessageNotContaining("TLS");
         }
     }
 

@@ -103,13 +103,13 @@ final class EtcdChecks {
                 return;
             } catch (ExecutionException e) {
                 Throwable cause = e.getCause() == null ? e : e.getCause();
-                RuntimeException failure = EtcdFailures.explain("read", cause, list.timeout());
                 if (EtcdFailures.isAccountRefused(cause)) {
                     throw new ConfigurationException(
-                            failure.getMessage() + ". Correct the user and the password, or " + role);
+                            "etcd refused a read: " + EtcdFailures.describe(cause, list.timeout())
+                                    + ". Correct the user and the password, or " + role);
                 }
                 if (System.nanoTime() - deadline > 0) {
-                    throw failure;
+                    throw EtcdFailures.explain("read", cause, list.timeout());
                 }
                 Thread.sleep(200);
             }
