@@ -12,6 +12,9 @@ public final class TwoPhaseSetting {
     public static final Setting<Boolean> ONE_PHASE = TABLE.flag("one-phase", false)
             .help("Whether a transaction that uses only one database commits there directly, [in one"
                     + " phase](transactions.md#one-phase)");
+    public static final Setting<Boolean> LAST_RESOURCE = TABLE.flag("last-resource", true)
+            .help("Whether a branch in the log's PostgreSQL database [commits with the"
+                    + " decision](transactions.md#last-resource-commit), instead of being prepared");
     public static final Setting<Boolean> LAZY_BEGIN = TABLE.flag("lazy-begin", false)
             .help("Whether a transaction on PostgreSQL [begins with its first"
                     + " statement](transactions.md#lazy-begin), which saves a round trip for each database");

@@ -129,6 +129,9 @@ public interface Dialect {
     /** Returns a text that is equal for connections on which a qualified name means the same table now. */
     String identity(Statements sql) throws SQLException;
 
+    /** The {@link #identity} as an SQL expression. Empty if the database has no {@link #updateAndCommit}. */
+    Optional<String> identityExpression();
+
     /** Whether the database refuses writes, as a replica does. */
     boolean isReadOnly(Statements sql) throws SQLException;
 

@@ -342,6 +342,11 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
+    public Optional<String> identityExpression() {
+        return Optional.empty();
+    }
+
+    @Override
     public String quote(String name) {
         return '"' + name.replace("\"", "\"\"") + '"';
     }

@@ -592,6 +592,11 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
+    public Optional<String> identityExpression() {
+        return Optional.empty();
+    }
+
+    @Override
     public String quote(String name) {
         return '`' + name.replace("`", "``") + '`';
     }

@@ -35,9 +35,14 @@ enum PostgreSqlDialect implements Dialect {
     private static final Pattern UNKNOWN_RESULT = Pattern.compile("(08|53|57|58|99|XX)...|40003|25P04");
 
     /** Appears in the server's log, as a text that is no integer. */
-    private static final String NO_ROW = "Coordkit rolls this step back, because its row has changed meanwhile";
+    private static final String NO_ROW =
+            "Coordkit skips this commit, because its row has changed or its deadline has passed";
 
     private static final String INVALID_TEXT = "22P02";
+
+    /** The time of the server's start has microseconds, and every account may read it. */
+    private static final String IDENTITY =
+            "current_database() || ' ' || EXTRACT(EPOCH FROM pg_postmaster_start_time())";
 
     @Override
     public DatabaseKind kind() {
@@ -137,12 +142,14 @@ enum PostgreSqlDialect implements Dialect {
         return false;
     }
 
-    /** The time of the server's start has microseconds, and every account may read it. */
     @Override
     public String identity(Statements sql) throws SQLException {
-        return sql.one(
-                row -> row.getString(1),
-                "SELECT current_database() || ' ' || EXTRACT(EPOCH FROM pg_postmaster_start_time())");
+        return sql.one(row -> row.getString(1), "SELECT " + IDENTITY);
+    }
+
+    @Override
+    public Optional<String> identityExpression() {
+        return Optional.of(IDENTITY);
     }
 
     @Override

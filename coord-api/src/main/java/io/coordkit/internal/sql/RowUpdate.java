@@ -3,7 +3,7 @@ package io.coordkit.internal.sql;
 import java.sql.SQLException;
 import java.util.List;
 
-/** An {@code UPDATE} that names one row by its key, and may have further conditions. */
+/** A statement that writes one row, which it names by its key. It may have further conditions. */
 public record RowUpdate(String statement, List<?> arguments) {
     /** Returns whether the row was written. */
     public boolean run(Statements sql) throws SQLException {

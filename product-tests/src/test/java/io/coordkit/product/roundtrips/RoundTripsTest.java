@@ -31,8 +31,8 @@ class RoundTripsTest {
             new Row("signal, until its saga has ended", 6, 6, UsualCalls::signal),
             new Row("transaction with a message with a key, until deleted", 6, 9, UsualCalls::messageWithKey),
             new Row("the same without a key", 5, 8, UsualCalls::messageWithoutKey),
-            new Row("two-phase commit, two databases, until committed", 9, 11, UsualCalls::twoPhase),
-            new Row("the same with lazy-begin", 7, 11, UsualCalls::twoPhaseWithLazyBegin),
+            new Row("two-phase commit, two databases, until committed", 7, 11, UsualCalls::twoPhase),
+            new Row("the same with lazy-begin", 5, 11, UsualCalls::twoPhaseWithLazyBegin),
             new Row("free lock, acquire and release", 2, 2, UsualCalls::freeLock));
 
     private static final int LEAST_RUNS = 3;

@@ -62,6 +62,7 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
             if (TwoPhaseSetting.LAZY_BEGIN.get(settings)) {
                 builder.lazyBegin();
             }
+            builder.lastResource(TwoPhaseSetting.LAST_RESOURCE.get(settings));
             Optional<String> schema = StoreSetting.SCHEMA.find(settings);
             Settings databases = settings.below("databases");
             Set<String> names = new TreeSet<>(databases.names());

@@ -80,6 +80,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
 
     private final AtomicInteger serial = new AtomicInteger();
     private final @Nullable OnePhaseCommit onePhase;
+    private final boolean lastResource;
     private final EarlierRuns earlierRuns = new EarlierRuns(this::outcome);
     private final List<InDoubtScan> scans;
 
@@ -87,11 +88,13 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
             CoordinatorEngine coordinator,
             Map<String, OpenDatabase> databases,
             @Nullable OnePhaseCommit onePhase,
+            boolean lastResource,
             List<InDoubtScan> scans,
             SystemScheduler scheduler) {
         super(coordinator);
         this.databases = databases;
         this.onePhase = onePhase;
+        this.lastResource = lastResource;
         this.scans = scans;
         this.scheduler = scheduler;
         this.purges = Purge.loop(
@@ -108,7 +111,8 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
 
     @Override
     public TwoPhaseCall begin(String gid) {
-        return new TwoPhaseRun(gid, engine(), databases, onePhase, earlierRuns, scheduler, current, serial);
+        return new TwoPhaseRun(
+                gid, engine(), databases, onePhase, lastResource, earlierRuns, scheduler, current, serial);
     }
 
     @Override
@@ -186,6 +190,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
         private Duration scanEvery = TwoPhaseSetting.SCAN_EVERY.byDefault();
         private boolean onePhase;
         private boolean lazyBegin;
+        private boolean lastResource = TwoPhaseSetting.LAST_RESOURCE.byDefault();
 
         private Builder() {
             // Short, because the name is part of the XA ids.
@@ -271,6 +276,17 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
         }
 
         /**
+         * Sets whether transactions use last-resource commit, which they do by default. If the log is in one of a
+         * transaction's PostgreSQL databases, the branch there is then not prepared. It votes last, by committing
+         * together with the decision, which saves two forced writes. The promises are the same, and coordinators on one
+         * log may differ in this setting.
+         */
+        public Builder lastResource(boolean isUsed) {
+            lastResource = isUsed;
+            return this;
+        }
+
+        /**
          * Starts the coordinator. It begins at once to complete what other coordinators left unfinished: transactions
          * in the log, and branches in doubt in the databases.
          *
@@ -308,6 +324,9 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
                     }
                     return opened;
                 });
+                if (lastResource && !opened.isEmpty()) {
+                    coordinator.locateLog();
+                }
                 SystemScheduler scheduler = new SystemScheduler("coordkit-2pc-timer");
 
                 Map<String, InquiryEndpoint> homes =
@@ -317,7 +336,8 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
                                 database, new CoordinatorInDoubt(database, home(), homes), scheduler, scanEvery))
                         .toList();
                 scans.forEach(InDoubtScan::start);
-                TwoPhaseCoordinator service = new TwoPhaseCoordinator(coordinator, opened, outcomes, scans, scheduler);
+                TwoPhaseCoordinator service =
+                        new TwoPhaseCoordinator(coordinator, opened, outcomes, lastResource, scans, scheduler);
                 if (outcomes != null) {
                     service.purges.start();
                 }

@@ -39,6 +39,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
     private final CoordinatorEngine coordinator;
     private final Map<String, OpenDatabase> databases;
     private final @Nullable OnePhaseCommit onePhase;
+    private final boolean lastResource;
     private final EarlierRuns earlierRuns;
     private final Scheduler scheduler;
     private final ThreadLocal<XaTransaction> current;
@@ -47,6 +48,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
 
     /**
      * @param onePhase commits transactions that use only one database; null to commit them in two phases as well
+     * @param lastResource whether a branch in the log's database may commit together with the decision
      * @param current the transaction whose body runs on this thread
      * @param serial counts the branches of the coordinator
      */
@@ -55,6 +57,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
             CoordinatorEngine coordinator,
             Map<String, OpenDatabase> databases,
             @Nullable OnePhaseCommit onePhase,
+            boolean lastResource,
             EarlierRuns earlierRuns,
             Scheduler scheduler,
             ThreadLocal<XaTransaction> current,
@@ -63,6 +66,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
         this.coordinator = coordinator;
         this.databases = databases;
         this.onePhase = onePhase;
+        this.lastResource = lastResource;
         this.earlierRuns = earlierRuns;
         this.scheduler = scheduler;
         this.current = current;
@@ -103,7 +107,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
         if (outer != null) {
             return new Outcome.Joined<>(outer.gid(), join(body, outer));
         }
-        return begin(body, coordinator::run, onePhase);
+        return begin(body, null);
     }
 
     @Override
@@ -114,12 +118,13 @@ final class TwoPhaseRun implements TwoPhaseCall {
                     + " it runs inside the body of transaction '" + outer.gid()
                     + "'. Run it after that transaction, or do the work in that body");
         }
-        return begin(body, coordinator.with(work), null);
+        return begin(body, coordinator.with(work));
     }
 
-    private <T> Outcome<T> begin(
-            TwoPhaseBody<T> body, CoordinatorEngine.Runner<T> runner, @Nullable OnePhaseCommit committing)
+    /** @param withWork null for a transaction without local work */
+    private <T> Outcome<T> begin(TwoPhaseBody<T> body, CoordinatorEngine.@Nullable Runner<T> withWork)
             throws InterruptedException {
+        OnePhaseCommit committing = withWork == null ? onePhase : null;
         TxnStart start = coordinator.start(terms);
         earlierRuns.runsAgain(gid);
         long deadline = scheduler.nanoTime() + terms.timeout().toNanos();
@@ -159,6 +164,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
             }
             coordinator.requireReady(); // the log may have become unavailable while the body ran
             List<TxnBranch> branches = tx.end();
+            CoordinatorEngine.Runner<T> runner = withWork == null ? runnerFor(tx, branches) : withWork;
             handedOver = true;
             return runner.run(gid, start, branches, value);
         } catch (IllegalStateException | IllegalArgumentException e) {
@@ -173,6 +179,10 @@ final class TwoPhaseRun implements TwoPhaseCall {
                 end.cancel();
             }
         }
+    }
+
+    private <T> CoordinatorEngine.Runner<T> runnerFor(XaTransaction tx, List<TxnBranch> branches) {
+        return lastResource ? tx.<T>lastResource(branches).orElse(coordinator::run) : coordinator::run;
     }
 
     /** Returns the outcome of an earlier run with this gid. If none is known, throws the failure of this run's body. */

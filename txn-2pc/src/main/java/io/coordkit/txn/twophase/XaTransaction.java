@@ -171,8 +171,7 @@ public final class XaTransaction implements TwoPhaseTransaction {
                 requireOpen();
             }
             begun.put(resource, branch);
-            branches.add(
-                    new TxnBranch(branch.xid().branch(), resource, branch.xid().payload()));
+            branches.add(new TxnBranch(branch.xid().branch(), resource, branch.payload()));
         }
         return branch;
     }
@@ -246,6 +245,11 @@ public final class XaTransaction implements TwoPhaseTransaction {
         });
         isVoting = true;
         return branches.end();
+    }
+
+    /** Returns a runner for last-resource commit, if a branch is fit for it. Call this after {@link #end}. */
+    <T> Optional<CoordinatorEngine.Runner<T>> lastResource(List<TxnBranch> all) {
+        return LastResource.runner(coordinator, all, List.copyOf(begun.values()), timeLeft);
     }
 
     /**

@@ -10,7 +10,9 @@ import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TxnAdmin;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.core.internal.InquiryAnswers;
+import io.coordkit.txn.core.internal.LogLocation;
 import io.coordkit.txn.core.internal.OpenRun;
+import io.coordkit.txn.core.internal.sql.SqlLogAccess;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.InquiryEndpoint;
@@ -40,10 +42,14 @@ public final class CoordinatorEngine implements AutoCloseable {
 
     private final CoordinatorRuntime runtime;
     private final TransactionRunner transactions;
+    private final Optional<LogLocator> locator;
 
     public CoordinatorEngine(CoordinatorRuntime runtime) {
         this.runtime = runtime;
         this.transactions = new TransactionRunner(runtime);
+        this.locator = runtime.log().access() instanceof SqlLogAccess tables
+                ? Optional.of(new LogLocator(tables, runtime))
+                : Optional.empty();
     }
 
     /** Takes over the unfinished transactions of coordinators that have no lease any more. */
@@ -177,7 +183,26 @@ public final class CoordinatorEngine implements AutoCloseable {
         return (gid, start, branches, value) -> transactions.run(gid, start, branches, value, writer);
     }
 
-    /** Runs transactions like {@link CoordinatorEngine#run}, together with local work. */
+    /** Finds the {@link #logLocation} now, so that the first transactions can use it. A failure only delays that. */
+    public void locateLog() {
+        locator.ifPresent(LogLocator::readNow);
+    }
+
+    /**
+     * Returns where a branch could insert the decision about these branches. Empty if none could. Takes no round trip.
+     */
+    public Optional<LogLocation> logLocation(List<TxnBranch> branches) {
+        return LastResourceCommit.fits(branches) ? locator.flatMap(LogLocator::location) : Optional.empty();
+    }
+
+    /** Returns a runner for one transaction, whose branch at the {@link #logLocation} commits with the decision. */
+    public <T> Runner<T> decidedBy(DecidingBranch deciding, LogLocation location) {
+        DecisionWriter<T> writer = new LastResourceCommit<>(
+                deciding, location, locator.orElseThrow().table(), runtime);
+        return (gid, start, branches, value) -> transactions.run(gid, start, branches, value, writer);
+    }
+
+    /** Runs transactions like {@link CoordinatorEngine#run}, but writes the decision in another way. */
     @FunctionalInterface
     public interface Runner<T> {
         /**

@@ -5,6 +5,7 @@ import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.coordinator.CoordinatorBuilder;
 import io.coordkit.txn.core.internal.sql.CallerWork;
 import io.coordkit.txn.spi.TransactionalLog;
+import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnProposal;
 import io.coordkit.txn.spi.TxnRecord;
@@ -27,6 +28,14 @@ interface DecisionWriter<T> {
      * @throws io.coordkit.txn.TxnException if the log has not answered; the transaction may be decided or not
      */
     TxnRecord decide(TxnProposal proposal, TxnFacts facts, T value, Duration left);
+
+    /** Whether the branch is asked only after all others have voted yes; see {@link LastResourceCommit}. */
+    default boolean votesLast(TxnBranch branch) {
+        return false;
+    }
+
+    /** Gets the commit that is proposed if the branch that {@link #votesLast} votes yes. */
+    default void beforeLastVote(TxnProposal commit, TxnFacts facts) {}
 
     /** Returns a writer that only writes the decision. */
     static <T> DecisionWriter<T> inLog(CoordinatorRuntime runtime) {

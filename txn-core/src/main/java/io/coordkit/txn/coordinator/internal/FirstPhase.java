@@ -4,6 +4,7 @@ import io.coordkit.internal.logging.LogContext;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.coordinator.internal.MissingVote.Reason;
+import io.coordkit.txn.core.internal.LogRules;
 import io.coordkit.txn.core.internal.participant.CallContext;
 import io.coordkit.txn.core.internal.participant.ConflictRefusals;
 import io.coordkit.txn.spi.BranchCall;
@@ -97,7 +98,27 @@ final class FirstPhase {
     void start(List<TxnBranch> branches) {
         late = isOver(left());
         started = branches;
-        ask(branches, 0);
+        ask(branches, 0, () -> verdict.complete(ProposedDecision.COMMIT));
+    }
+
+    /**
+     * Asks these branches before {@link #start} asks the rest, and waits for their votes.
+     *
+     * @return true if all have voted yes in time; false if the phase has {@link #ended}
+     */
+    boolean collect(List<TxnBranch> branches) throws InterruptedException {
+        late = isOver(left());
+        started = branches;
+        CompletableFuture<Boolean> yes = new CompletableFuture<>();
+        ask(branches, 0, () -> yes.complete(true));
+        await(CompletableFuture.anyOf(yes, verdict));
+        if (Thread.interrupted()) { // the votes may have needed no wait
+            throw new InterruptedException();
+        }
+        if (!late && isOver(left())) {
+            abort(AbortCause.of(AbortCode.TIMED_OUT), LogRules.TOO_LATE);
+        }
+        return !verdict.isDone();
     }
 
     /**
@@ -137,9 +158,9 @@ final class FirstPhase {
         verdict.complete(MissingVote.abort(votes, likelyCause));
     }
 
-    private void ask(List<TxnBranch> branches, int round) {
+    private void ask(List<TxnBranch> branches, int round, Runnable allYes) {
         if (branches.isEmpty() || round == rounds.size()) {
-            verdict.complete(ProposedDecision.COMMIT);
+            allYes.run();
             return;
         }
         List<List<TxnBranch>> queues = (round == 0 ? order : PrepareOrder.NONE).queues(branches);
@@ -151,7 +172,8 @@ final class FirstPhase {
                         branches.stream()
                                 .filter(branch -> !readOnly.contains(branch))
                                 .toList(),
-                        round + 1);
+                        round + 1,
+                        allYes);
             }
         };
         queues.forEach(queue -> askInTurn(queue, 0, rounds.get(round), done));
@@ -275,7 +297,7 @@ final class FirstPhase {
                 }
                 missing.remove(branch.id());
                 done.run();
-            } else if (!verdict.isDone()) {
+            } else if (!verdict.isDone() && !isOver(left())) { // a call that its deadline has ended counts as silent
                 repeat(attempt, AnswerText.line(reply, failure), failure);
             }
         }

@@ -14,6 +14,7 @@ import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnBranch;
+import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnProposal;
 import java.time.Duration;
 import java.util.HashMap;
@@ -146,29 +147,22 @@ final class TransactionRun implements OpenRun {
 
     /** Asks the branches that have not voted yet, and writes the decision. */
     <T> Outcome<T> decide(List<TxnBranch> branches, T value, DecisionWriter<T> writer) throws InterruptedException {
-        phase.start(branches.stream().filter(branch -> !isCalled(branch)).toList());
         if (wasInterrupted()) {
             var unusedFlag = Thread.interrupted(); // it is reported at the end
         }
         ProposedDecision proposed;
         try {
+            askForVotes(branches, writer);
             proposed = phase.verdict();
         } catch (InterruptedException e) {
             proposed = interrupt();
         }
         boolean interrupted = wasInterrupted();
-        List<TxnBranch> open = branches.stream()
-                .filter(branch -> !phase.readOnly().contains(branch))
-                .toList();
+        TxnProposal proposal = proposal(proposed, branches);
         Outcome<T> outcome = runner.decide(
-                new TxnProposal(
-                        context.gid(),
-                        proposed.decision(),
-                        began.deadline(),
-                        runtime.membership().coordinator(),
-                        open),
-                open.stream().filter(this::isCalled).toList(),
-                proposed.facts().tracedBy(context.traceparent()),
+                proposal,
+                proposal.branches().stream().filter(this::isCalled).toList(),
+                facts(proposed),
                 value,
                 writer,
                 began.nanos(),
@@ -181,5 +175,34 @@ final class TransactionRun implements OpenRun {
             Thread.currentThread().interrupt();
         }
         return outcome;
+    }
+
+    private void askForVotes(List<TxnBranch> branches, DecisionWriter<?> writer) throws InterruptedException {
+        List<TxnBranch> first = branches.stream()
+                .filter(branch -> !isCalled(branch) && !writer.votesLast(branch))
+                .toList();
+        List<TxnBranch> last = branches.stream().filter(writer::votesLast).toList();
+        if (last.isEmpty()) {
+            phase.start(first);
+        } else if (phase.collect(first)) {
+            writer.beforeLastVote(proposal(ProposedDecision.COMMIT, branches), facts(ProposedDecision.COMMIT));
+            phase.start(last);
+        }
+    }
+
+    /** Leaves out the branches that have ended with a read-only vote. */
+    private TxnProposal proposal(ProposedDecision proposed, List<TxnBranch> branches) {
+        return new TxnProposal(
+                context.gid(),
+                proposed.decision(),
+                began.deadline(),
+                runtime.membership().coordinator(),
+                branches.stream()
+                        .filter(branch -> !phase.readOnly().contains(branch))
+                        .toList());
+    }
+
+    private TxnFacts facts(ProposedDecision proposed) {
+        return proposed.facts().tracedBy(context.traceparent());
     }
 }

@@ -44,9 +44,17 @@ public class LimitedStatements extends Statements {
 
     /** As {@link #execute}, but the statement is also ended on the server after the given time. */
     public final void executeWithin(Duration limit, String sql) throws SQLException {
+        var unused = limitedTo(limit, () -> {
+            execute(sql);
+            return true;
+        });
+    }
+
+    /** Runs statements of this class, each of which is also ended on the server after the given time. */
+    public final <T> T limitedTo(Duration limit, Call<T> statements) throws SQLException {
         timeLeft = limit;
         try {
-            execute(sql);
+            return statements.run();
         } finally {
             timeLeft = answerLimit;
         }

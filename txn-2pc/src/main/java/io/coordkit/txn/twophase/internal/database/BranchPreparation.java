@@ -59,7 +59,7 @@ final class BranchPreparation {
             }
             return new BranchReply.Done();
         } catch (XaBranch.BusyException e) {
-            throw XaErrors.unanswered(database, "prepare", xid, e);
+            throw XaErrors.unanswered(database, branch.nameOfVote(), xid, e);
         } catch (XAException e) {
             // The connection's state is unknown. Closing it rolls the branch back, unless the branch is prepared.
             open.discard(branch);
@@ -76,7 +76,7 @@ final class BranchPreparation {
                                 BranchReply.Code.BUSINESS,
                                 "database '" + database + "' rolled back its changes" + XaErrors.because(e));
             }
-            throw XaErrors.unanswered(database, "prepare", xid, e);
+            throw XaErrors.unanswered(database, branch.nameOfVote(), xid, e);
         }
     }
 }

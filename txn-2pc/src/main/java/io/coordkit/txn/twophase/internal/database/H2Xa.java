@@ -60,7 +60,16 @@ final class H2Xa implements XaServer {
     public PooledXa open(XaSession session) {
         // H2 has no numbers for connections that recovery could use, so those of this process are counted.
         return new PooledXa(
-                this, session, session.xa(), session.connection(), connections.incrementAndGet(), "", "", null, false);
+                this,
+                session,
+                session.xa(),
+                session.connection(),
+                connections.incrementAndGet(),
+                "",
+                "",
+                null,
+                false,
+                null);
     }
 
     /** False, because closing a connection waits until its statement has ended. */

@@ -89,7 +89,8 @@ final class MySqlXa implements XaServer {
                         token,
                         "SET ROLE " + quoted(row.getString(2)),
                         null,
-                        false),
+                        false,
+                        null),
                 "SELECT CONNECTION_ID(), CURRENT_ROLE(), GET_LOCK(CONCAT('" + LOCK_PREFIX
                         + "', CONNECTION_ID()), 0), GET_LOCK(?, 0)",
                 LOCK_PREFIX + token);

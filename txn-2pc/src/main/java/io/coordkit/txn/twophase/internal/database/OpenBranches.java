@@ -1,6 +1,7 @@
 package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.jdbc.internal.xa.XaPool;
+import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnException;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -27,7 +28,14 @@ final class OpenBranches {
     private final DatabaseRegistration registration;
     private final XaPool<PooledXa> pool;
     private final AbandonedSessions abandoned;
-    private final ConcurrentMap<BranchXid, XaBranch> open = new ConcurrentHashMap<>();
+    private final ConcurrentMap<Key, XaBranch> open = new ConcurrentHashMap<>();
+
+    /** An XA id as the transaction log stores it. A call finds its branch by this key without parsing the id. */
+    private record Key(String gid, Payload qualifier) {
+        static Key of(XaBranch branch) {
+            return new Key(branch.xid().gid(), branch.payload());
+        }
+    }
 
     OpenBranches(
             String database, DatabaseRegistration registration, XaPool<PooledXa> pool, AbandonedSessions abandoned) {
@@ -68,7 +76,7 @@ final class OpenBranches {
         try {
             BranchXid xid = naming.name(connection.number()).ownedBy(registration.owner());
             XaBranch branch = XaBranch.begin(connection, xid, registration.server(), readOnly, timeLeft);
-            open.put(branch.xid(), branch);
+            open.put(Key.of(branch), branch);
             return branch;
         } catch (RuntimeException e) {
             pool.discard(connection); // for example, if the XA id would be too long
@@ -86,7 +94,12 @@ final class OpenBranches {
 
     @Nullable
     XaBranch find(BranchXid xid) {
-        return open.get(xid);
+        return find(xid.gid(), xid.payload());
+    }
+
+    @Nullable
+    XaBranch find(String gid, Payload qualifier) {
+        return open.get(new Key(gid, qualifier));
     }
 
     Set<BranchXid> prepared() {
@@ -134,7 +147,7 @@ final class OpenBranches {
 
     /** Returns the connection of a branch that has ended to the pool. */
     void release(XaBranch branch) {
-        if (open.remove(branch.xid(), branch)) {
+        if (open.remove(Key.of(branch), branch)) {
             if (branch.resetForReuse()) {
                 pool.giveBack(branch.connection());
             } else {
@@ -145,7 +158,7 @@ final class OpenBranches {
 
     /** Closes the connection of a branch and does not use it again, for example because its state is unknown. */
     void discard(XaBranch branch) {
-        if (open.remove(branch.xid(), branch)) {
+        if (open.remove(Key.of(branch), branch)) {
             branch.revoke();
             if (branch.isUnprepared()) {
                 endOnServer(branch);

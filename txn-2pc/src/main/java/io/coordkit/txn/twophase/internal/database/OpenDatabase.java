@@ -16,6 +16,7 @@ import io.coordkit.txn.internal.CallFailedException;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.twophase.XaDatabase;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -240,8 +241,9 @@ public final class OpenDatabase implements BranchEndpoint {
 
     @Override
     public CompletionStage<BranchReply> call(BranchCall call) {
-        return work(() -> {
-            BranchXid xid = BranchXid.of(call.gid(), call.payload());
+        XaBranch held = open.find(call.gid(), call.payload());
+        Supplier<BranchReply> answer = () -> {
+            BranchXid xid = held == null ? BranchXid.of(call.gid(), call.payload()) : held.xid();
             return switch (call.operation()) {
                 case TRY -> prepare(xid);
                 case CONFIRM -> end(xid, true);
@@ -249,10 +251,14 @@ public final class OpenDatabase implements BranchEndpoint {
                 case CAN_COMMIT, PRE_COMMIT ->
                     throw new IllegalArgumentException(call + " is not supported by" + " databases");
             };
-        });
+        };
+        // A branch that has committed with the decision only gives its connection back.
+        boolean isHere =
+                held != null && (call.operation() == Operation.TRY ? held.votesOnThisThread() : held.hasDecided());
+        return isHere ? CompletableFuture.supplyAsync(answer, Runnable::run) : work(answer);
     }
 
-    /** Calls only pass work on to the threads for this database. */
+    /** A call blocks only a thread that has asked for that; see {@link XaBranch#voteOnThisThread}. */
     @Override
     public boolean mayBlock() {
         return false;

@@ -22,6 +22,7 @@ import org.jspecify.annotations.Nullable;
  * @param checkedPrepare null if the check of a branch needs a round trip of its own
  * @param beginsLazily whether a branch that may write begins with its first statement, see {@link
  *     XaServer#openForLazyBegin}
+ * @param decidingCommit null if no branch on this connection can commit together with its transaction's decision
  */
 record PooledXa(
         XaServer server,
@@ -32,7 +33,8 @@ record PooledXa(
         String token,
         String ownRole,
         @Nullable CheckedPrepare checkedPrepare,
-        boolean beginsLazily)
+        boolean beginsLazily,
+        @Nullable PostgresDecidingCommit decidingCommit)
         implements XaPool.Member {
     /** Does {@link XaServer#requireCommittable}, {@link XaServer#restoreRole} and the prepare in one round trip. */
     @FunctionalInterface

@@ -11,6 +11,7 @@ import io.coordkit.txn.twophase.XaDatabase;
 import io.coordkit.txn.twophase.internal.XaSuitability;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -62,18 +63,19 @@ final class PostgresXa implements XaServer {
             + " pg_catalog.pg_trigger WHERE tgdeferrable AND NOT tgisinternal)";
 
     private final String limits;
+    private final Duration idleTimeout;
 
-    private PostgresXa(String limits) {
+    private PostgresXa(String limits, Duration idleTimeout) {
         this.limits = limits;
+        this.idleTimeout = idleTimeout;
     }
 
     static PostgresXa of(Statements sql, XaDatabase database) {
         String limits = "SET LOCAL idle_in_transaction_session_timeout = "
                 + database.idleTimeout().toMillis();
         return new PostgresXa(
-                noticesClosedConnections(sql)
-                        ? limits + "; SET LOCAL client_connection_check_interval = 1000"
-                        : limits);
+                noticesClosedConnections(sql) ? limits + "; SET LOCAL client_connection_check_interval = 1000" : limits,
+                database.idleTimeout());
     }
 
     /**
@@ -131,7 +133,7 @@ final class PostgresXa implements XaServer {
 
     @Override
     public PooledXa openForLazyBegin(XaSession session) throws SQLException {
-        return open(session, isDirect(session));
+        return open(session, true);
     }
 
     /** Whether the login has named the process that runs the statements. A pooler invents that number. */
@@ -140,7 +142,9 @@ final class PostgresXa implements XaServer {
         return atLogin.equals(sql.first(row -> row.getInt(1), "SELECT pg_backend_pid()"));
     }
 
-    private PooledXa open(XaSession session, boolean beginsLazily) throws SQLException {
+    private PooledXa open(XaSession session, boolean wantsLazyBegin) throws SQLException {
+        boolean isDirect = isDirect(session);
+        boolean beginsLazily = wantsLazyBegin && isDirect;
         String sessionLimits = limits.replace("SET LOCAL", "SET");
         if (beginsLazily) {
             session.execute(sessionLimits);
@@ -150,10 +154,15 @@ final class PostgresXa implements XaServer {
         String ownRole = session.one(row -> row.getString(1), OWN_ROLE) + limitsAgain;
         Connection forBody = SqlSavepoints.around(session.connection(), "\"");
         PostgresXaResource xa = new PostgresXaResource(session);
-        PooledXa.CheckedPrepare checkedPrepare = ownRoleWithoutPlan(session)
-                .map(restore -> xa.preparingAfter(CHECK_CONSTRAINTS.set() + "; " + restore + limitsAgain))
-                .orElse(null);
-        return new PooledXa(this, session, xa, forBody, 0, "", ownRole, checkedPrepare, beginsLazily);
+        Optional<String> check =
+                ownRoleWithoutPlan(session).map(restore -> CHECK_CONSTRAINTS.set() + "; " + restore + limitsAgain);
+        PooledXa.CheckedPrepare checkedPrepare = check.map(xa::preparingAfter).orElse(null);
+        // Behind a pooler, the next branch may run in a session with other settings, or on another server.
+        PostgresDecidingCommit deciding = isDirect
+                ? PostgresDecidingCommit.of(session, xa, idleTimeout, check.orElse(""))
+                        .orElse(null)
+                : null;
+        return new PooledXa(this, session, xa, forBody, 0, "", ownRole, checkedPrepare, beginsLazily, deciding);
     }
 
     private static Optional<String> ownRoleWithoutPlan(Statements sql) throws SQLException {

@@ -96,12 +96,22 @@ final class PostgresXaResource implements XAResource {
     private void endOpen(XaSession.Calls call) throws XAException {
         try {
             call.run();
-            isOpen = false;
+            ended();
         } catch (SQLException e) {
-            String state = e.getSQLState();
-            boolean isUnknown = e instanceof SQLTimeoutException || state == null || state.matches("(08|57|58).*");
-            throw withCode(e, isUnknown ? XAException.XAER_RMFAIL : XAException.XA_RBROLLBACK);
+            throw failureOfOpen(e);
         }
+    }
+
+    /** Notes that the connection has no open branch any more. */
+    void ended() {
+        isOpen = false;
+    }
+
+    /** Tells a rollback by the server from an unknown result, after a call that should have ended the open branch. */
+    static XAException failureOfOpen(SQLException e) {
+        String state = e.getSQLState();
+        boolean isUnknown = e instanceof SQLTimeoutException || state == null || state.matches("(08|57|58).*");
+        return withCode(e, isUnknown ? XAException.XAER_RMFAIL : XAException.XA_RBROLLBACK);
     }
 
     /** If the call fails, the branch stays prepared, unless the server does not know it. */

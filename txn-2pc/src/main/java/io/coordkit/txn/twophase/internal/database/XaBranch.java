@@ -1,9 +1,14 @@
 package io.coordkit.txn.twophase.internal.database;
 
+import static java.util.Objects.requireNonNull;
+
+import io.coordkit.internal.sql.RowUpdate;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.runner.CommitBlocker;
 import io.coordkit.jdbc.internal.runner.RestrictedConnection;
 import io.coordkit.jdbc.internal.xa.XaSession;
+import io.coordkit.txn.Payload;
+import io.coordkit.txn.core.internal.LogLocation;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -24,8 +29,13 @@ import org.jspecify.annotations.Nullable;
 public final class XaBranch {
     private static final Duration MAX_WAIT = Duration.ofSeconds(1);
 
+    /** Leaves the server time to answer the cancel that is sent at the transaction's timeout. */
+    private static final Duration AFTER_TIMEOUT = Duration.ofMillis(250);
+
     private final PooledXa connection;
     private final BranchXid xid;
+    private final Payload payload;
+    private final Duration timeLeftAtBegin;
     private final XaServer server;
     private final boolean readOnly;
     private final SessionWatch watch;
@@ -39,6 +49,13 @@ public final class XaBranch {
     /** Held during each XA call. */
     private final ReentrantLock lock = new ReentrantLock();
 
+    /** See {@link #voteOnThisThread}. */
+    private volatile @Nullable Voter voter;
+    /** See {@link #decideWith}. */
+    private volatile @Nullable RowUpdate decision;
+
+    private record Voter(Thread thread, Supplier<Duration> timeLeft) {}
+
     private final AtomicReference<State> state = new AtomicReference<>(State.ACTIVE);
 
     private enum State {
@@ -48,6 +65,8 @@ public final class XaBranch {
         ENDED,
         /** The branch changed nothing and ended with its vote. */
         READ_ONLY,
+        /** The branch has committed with its vote, together with the decision. */
+        DECIDED,
         /** The connection was closed while the branch was active. */
         ABORTED
     }
@@ -59,9 +78,11 @@ public final class XaBranch {
         READ_ONLY
     }
 
-    private XaBranch(PooledXa connection, BranchXid xid, XaServer server, boolean readOnly) {
+    private XaBranch(PooledXa connection, BranchXid xid, XaServer server, boolean readOnly, Duration timeLeft) {
         this.connection = connection;
         this.xid = xid;
+        this.payload = xid.payload();
+        this.timeLeftAtBegin = timeLeft;
         this.server = server;
         this.readOnly = readOnly;
         this.watch = new SessionWatch(connection.forBody(), server);
@@ -77,7 +98,7 @@ public final class XaBranch {
     static XaBranch begin(PooledXa connection, BranchXid xid, XaServer server, boolean readOnly, Duration timeLeft)
             throws XAException, SQLException {
         connection.session().within(timeLeft, () -> server.start(connection, xid, readOnly));
-        return new XaBranch(connection, xid, server, readOnly);
+        return new XaBranch(connection, xid, server, readOnly, timeLeft);
     }
 
     public boolean isReadOnly() {
@@ -99,6 +120,11 @@ public final class XaBranch {
 
     public BranchXid xid() {
         return xid;
+    }
+
+    /** The {@link BranchXid#payload} of its id. */
+    public Payload payload() {
+        return payload;
     }
 
     PooledXa connection() {
@@ -226,31 +252,101 @@ public final class XaBranch {
         }
     }
 
+    /**
+     * Ends the branch's writes and returns true if it can commit together with a decision in that log. It then stays open
+     * until its vote, and only its transaction's outcome ends it. Call this after {@link #finishBeforePrepare}.
+     */
+    public boolean keepOpenToDecideIn(LogLocation log) {
+        PostgresDecidingCommit commit = connection.decidingCommit();
+        return commit != null
+                && commit.isPossible(log, timeLeftAtBegin)
+                && bodyFinished
+                && !readOnly
+                && !watch.hasChanged() // for example, a temporary table must still abort the transaction
+                && state.compareAndSet(State.ACTIVE, State.IDLE); // PostgreSQL needs no XA end
+    }
+
+    /** Makes {@link #prepare} commit with this insert, if the server accepts it. See {@link #keepOpenToDecideIn}. */
+    public void decideWith(RowUpdate insert) {
+        decision = insert;
+    }
+
+    /** Whether the server has confirmed the commit with the decision. */
+    public boolean hasDecided() {
+        return state.get() == State.DECIDED;
+    }
+
+    /** Names {@link #prepare} in messages. */
+    String nameOfVote() {
+        return decision == null ? "prepare" : "last-resource commit";
+    }
+
+    /**
+     * Lets this thread make the call for the branch's vote, which saves two thread switches. The vote then waits for an
+     * answer only until the transaction's timeout.
+     */
+    public void voteOnThisThread(Supplier<Duration> timeLeft) {
+        voter = new Voter(Thread.currentThread(), timeLeft);
+    }
+
+    /** False for a vote of several round trips, and after an interrupt, which the thread must stay free to report. */
+    boolean votesOnThisThread() {
+        Voter known = voter;
+        return known != null
+                && known.thread().equals(Thread.currentThread())
+                && !known.thread().isInterrupted()
+                && (checkedPrepare != null || decision != null);
+    }
+
     public Vote prepare() throws XAException {
         acquire();
         try {
             if (state.get() == State.ENDED) {
                 throw new XAException(XAException.XA_RBROLLBACK);
             }
-            if (state.get() == State.PREPARED || state.get() == State.READ_ONLY) {
+            if (state.get() == State.PREPARED || isOver()) {
                 return vote();
             }
             end();
-            guarded(() -> {
-                if (readOnly && !server.hasChanged(connection.session())) {
-                    connection.xa().rollback(xid); // this releases its locks
-                    state.set(State.READ_ONLY);
-                } else if (checkedPrepare != null) {
-                    checkedPrepare.run();
-                    state.set(State.PREPARED);
-                } else {
-                    boolean isOver = connection.xa().prepare(xid) == XAResource.XA_RDONLY;
-                    state.set(isOver ? State.READ_ONLY : State.PREPARED);
-                }
-            });
+            if (decision != null) {
+                inTime(this::commitWithDecision);
+            }
+            if (!hasDecided()) {
+                inTime(this::sendPrepare);
+            }
             return vote();
         } finally {
             lock.unlock();
+        }
+    }
+
+    private void inTime(XaSession.Calls vote) throws XAException {
+        Voter known = voter;
+        guarded(
+                known != null && votesOnThisThread()
+                        ? () -> connection
+                                .session()
+                                .within(known.timeLeft().get().plus(AFTER_TIMEOUT), vote)
+                        : vote);
+    }
+
+    private void commitWithDecision() throws XAException {
+        Duration left = requireNonNull(voter).timeLeft().get();
+        if (requireNonNull(connection.decidingCommit()).run(requireNonNull(decision), checkedPrepare != null, left)) {
+            state.set(State.DECIDED);
+        }
+    }
+
+    private void sendPrepare() throws XAException, SQLException {
+        if (readOnly && !server.hasChanged(connection.session())) {
+            connection.xa().rollback(xid); // this releases its locks
+            state.set(State.READ_ONLY);
+        } else if (checkedPrepare != null) {
+            checkedPrepare.run();
+            state.set(State.PREPARED);
+        } else {
+            boolean isOver = connection.xa().prepare(xid) == XAResource.XA_RDONLY;
+            state.set(isOver ? State.READ_ONLY : State.PREPARED);
         }
     }
 
@@ -259,7 +355,7 @@ public final class XaBranch {
     }
 
     private boolean isOver() {
-        return state.get() == State.ENDED || state.get() == State.READ_ONLY;
+        return state.get() == State.ENDED || state.get() == State.READ_ONLY || hasDecided();
     }
 
     void commit() throws XAException {

@@ -3,6 +3,7 @@ package io.coordkit.txn.core.internal.sql;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.OldRows;
 import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.RowUpdate;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements;
@@ -11,6 +12,7 @@ import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.core.internal.BranchCodec;
+import io.coordkit.txn.core.internal.LogLocation;
 import io.coordkit.txn.core.internal.LogRules;
 import io.coordkit.txn.core.internal.StateCodes;
 import io.coordkit.txn.spi.TxnFacts;
@@ -32,7 +34,7 @@ import org.jspecify.annotations.Nullable;
  * one round trip and one commit. Its WHERE clause and the primary key make it atomic.
  */
 public final class LogTable {
-    public static final String NAME = "coordkit_txn_log";
+    public static final String NAME = LogLocation.TABLE;
 
     private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
     private static final Duration SHARED_WAIT = Duration.ofMillis(250);
@@ -44,6 +46,7 @@ public final class LogTable {
     private final String now;
     private final String insert;
     private final String insertAfterWork;
+    private final Optional<String> insertInBranch;
 
     /**
      * Prepares the statements.
@@ -59,6 +62,7 @@ public final class LogTable {
         now = dialect.nowMillis();
         insert = insertAt(now);
         insertAfterWork = insertAt(dialect.nowMillisAfterWork());
+        insertInBranch = dialect.identityExpression().map(identity -> insertAfterWork + " AND ? = " + identity);
     }
 
     private String insertAt(String time) {
@@ -180,6 +184,14 @@ public final class LogTable {
     /** Inserts a commit as the last statement of {@link OwnWrites}. Returns false after its deadline. */
     boolean insertAfterWork(Statements sql, TxnRecord commit, TxnFacts facts) throws SQLException {
         return sql.sendingFirst(role, () -> insert(sql, commit, facts, insertAfterWork));
+    }
+
+    /** Returns the insert of a commit by a branch. It writes no row after the deadline, or in another database. */
+    public RowUpdate insertInBranch(TxnRecord commit, TxnFacts facts, LogLocation location) {
+        List<@Nullable Object> arguments = values(commit, facts);
+        arguments.add(commit.deadline().toEpochMilli());
+        arguments.add(location.database());
+        return new RowUpdate(insertInBranch.orElseThrow(), arguments);
     }
 
     /** Returns false if the decision is a commit after its deadline; nothing is then written. */

@@ -10,6 +10,7 @@ import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.SqlSession;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.core.SqlTxnLog;
+import io.coordkit.txn.core.internal.LogLocation;
 import io.coordkit.txn.core.internal.LogRules;
 import io.coordkit.txn.core.internal.StateCodes;
 import io.coordkit.txn.internal.LogAccess;
@@ -76,6 +77,15 @@ public record SqlLogAccess(
     @Override
     public Instant now() {
         return database.ask("question for its clock", leases::now);
+    }
+
+    /** Asks where the log is now. Empty, without a round trip, if no branch could commit with a decision there. */
+    public Optional<LogLocation> location() {
+        return table.dialect()
+                .identityExpression()
+                .map(any -> database.askIdempotent(
+                        "question for its database", sql -> sql.dialect().identity(sql)))
+                .map(identity -> new LogLocation(identity, log.schema()));
     }
 
     /** An entry of a scan, and whether its branches were small enough to come with it. */

@@ -1,0 +1,18 @@
+package io.coordkit.txn.coordinator.internal;
+
+import io.coordkit.internal.sql.RowUpdate;
+
+/** The branch in the log's own database that a {@link LastResourceCommit} asks last. */
+public interface DecidingBranch {
+    /** The branch's id in its transaction. */
+    String id();
+
+    /**
+     * Makes the branch answer the coming request for its vote by a commit, together with this insert of the decision. If
+     * the database rejects the insert, the branch prepares instead.
+     */
+    void decideWith(RowUpdate insert);
+
+    /** Whether the database has confirmed that commit. */
+    boolean hasDecided();
+}
