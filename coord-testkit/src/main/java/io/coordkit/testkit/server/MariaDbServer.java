@@ -54,6 +54,10 @@ public final class MariaDbServer extends SqlServer {
         if (ServerSources.here().inContainer(ServerKind.MARIADB, options)) {
             return startInContainer(Map.of(), options);
         }
+        return startProcess(options);
+    }
+
+    static MariaDbServer startProcess(String... options) {
         int port = FreePort.find();
         List<String> installer =
                 new ArrayList<>(List.of(program("mariadb-install-db"), "--auth-root-authentication-method=normal"));

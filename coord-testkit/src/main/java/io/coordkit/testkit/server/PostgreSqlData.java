@@ -52,6 +52,28 @@ final class PostgreSqlData {
         }
     }
 
+    /** Copies the data of a running server, and makes the copy follow that server as a standby. */
+    static void createStandbyOf(SqlServer primary, Path directory) {
+        try {
+            if (TemporaryDirectory.IS_ROOT) {
+                TemporaryDirectory.setOwner(directory, OWNER);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        ServerProcess.run(
+                asOwner(
+                        PostgreSqlProcess.program("pg_basebackup").toString(),
+                        "--pgdata=" + in(directory),
+                        "--dbname=host=127.0.0.1 port=%d user=%s password=%s"
+                                .formatted(primary.port(), PostgreSqlServer.USER, PostgreSqlServer.PASSWORD),
+                        "--write-recovery-conf",
+                        "--checkpoint=fast",
+                        "--no-manifest",
+                        "--no-sync"),
+                directory);
+    }
+
     /** A command that runs as the owner of the data. */
     static List<String> asOwner(String... command) {
         List<String> whole = new ArrayList<>();

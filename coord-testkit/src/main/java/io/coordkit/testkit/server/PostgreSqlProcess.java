@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.function.BiConsumer;
 import java.util.stream.Stream;
 
 /** Runs PostgreSQL as a process. The data is deleted with the server. Not thread-safe. */
@@ -27,14 +28,18 @@ final class PostgreSqlProcess extends ProcessHost {
         this.directory = directory;
     }
 
-    /** Starts a new server without waiting until it is ready. */
-    static ServerHost begin(List<String> settings) {
+    /**
+     * Starts a new server without waiting until it is ready.
+     *
+     * @param createData gets the version of PostgreSQL and the server's directory
+     */
+    static ServerHost begin(List<String> settings, BiConsumer<String, Path> createData) {
         String binary = program("postgres").toString();
         ServerProgram program = ServerProgram.asking(
                 ServerKind.POSTGRESQL.title(), "the program " + binary, List.of(binary, "--version"));
         Path directory = TemporaryDirectory.create("coordkit-postgresql-");
         try {
-            PostgreSqlData.create(program.version(), directory);
+            createData.accept(program.version(), directory);
             List<String> command = PostgreSqlData.asOwner(
                     binary,
                     "-D",

@@ -7,12 +7,14 @@ import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.BiConsumer;
 
 /**
  * A PostgreSQL server on loopback. Its data is deleted with the server. Its buffers are small, but a commit is on disk
@@ -56,8 +58,8 @@ public final class PostgreSqlServer extends SqlServer {
      * @throws IllegalStateException if PostgreSQL is not installed or does not start; the message says what is missing
      */
     public static PostgreSqlServer start(String... options) {
-        int port = FreePort.find();
         if (ServerSources.here().inContainer(ServerKind.POSTGRESQL, options)) {
+            int port = FreePort.find();
             SharedNetwork network = SharedNetwork.of(List.of(port));
             List<String> command = new ArrayList<>(List.of("postgres"));
             command.addAll(settings(port, network.listenAddress(), options));
@@ -67,7 +69,13 @@ public final class PostgreSqlServer extends SqlServer {
             ServerHost host = new ContainerHost(ServerKind.POSTGRESQL, command, environment, Map.of(), network);
             return ready(new PostgreSqlServer(host, port, CREDENTIALS));
         }
-        ServerHost host = PostgreSqlProcess.begin(settings(port, "127.0.0.1", options));
+        return startProcess(PostgreSqlData::create, options);
+    }
+
+    /** @param createData see {@link PostgreSqlProcess#begin} */
+    static PostgreSqlServer startProcess(BiConsumer<String, Path> createData, String... options) {
+        int port = FreePort.find();
+        ServerHost host = PostgreSqlProcess.begin(settings(port, "127.0.0.1", options), createData);
         return ready(new PostgreSqlServer(host, port, CREDENTIALS));
     }
 
