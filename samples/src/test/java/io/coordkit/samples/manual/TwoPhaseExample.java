@@ -18,8 +18,9 @@ import javax.sql.XADataSource;
 
 /** The examples of docs/guides/two-phase-commit.md. */
 final class TwoPhaseExample {
-    private static final ParticipantType<Line, Void> STOCK =
+    static final ParticipantType<Line, Void> STOCK =
             ParticipantType.of("stock", Codec.of(Line::toByteArray, Line::parseFrom));
+    static final ParticipantType<String, Void> PAYMENTS = ParticipantType.of("payments", Codec.text());
 
     private TwoPhaseExample() {}
 
@@ -56,5 +57,17 @@ final class TwoPhaseExample {
                 .asks("shop", GrpcInquiries.endpoint(toShop, access))
                 .open();
         return stock;
+    }
+
+    static Outcome<String> order(Coordkit kit, Line line) throws InterruptedException {
+        Outcome<String> outcome = kit.twoPhase()
+                .begin("order-2")
+                .prepareInOrder()
+                .run(tx -> {
+                    tx.enlist(STOCK, line);
+                    tx.enlist(PAYMENTS, "19.00");
+                    return "ordered";
+                });
+        return outcome;
     }
 }

@@ -12,12 +12,15 @@ import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnOrigin;
+import io.coordkit.txn.tcc.TccSteps;
 import io.coordkit.txn.twophase.XaParticipant;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Queue;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.locks.LockSupport;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jdbi.v3.core.Handle;
@@ -74,6 +77,30 @@ class TwoPhaseExampleTest {
         } finally {
             nobody.shutdownNow();
         }
+    }
+
+    @Test
+    void theOrder_asksItsParticipantsInTurn() throws Exception {
+        Queue<String> tries = new ConcurrentLinkedQueue<>();
+        try (Coordkit kit = Coordkit.on(database("log"))
+                .xaDatabase("orders", database("orders"))
+                .participant(TwoPhaseExample.STOCK, noting("stock", tries))
+                .participant(TwoPhaseExample.PAYMENTS, noting("payments", tries))
+                .open()) {
+            assertThat(TwoPhaseExample.order(kit, Line.getDefaultInstance()))
+                    .isEqualTo(new Outcome.Committed<>("order-2", "ordered"));
+        }
+        assertThat(tries).containsExactly("stock", "payments");
+    }
+
+    private static <Q> TccSteps<Q, Void> noting(String name, Queue<String> tries) {
+        return TccSteps.of(
+                (step, request) -> {
+                    tries.add(name);
+                    return null;
+                },
+                (step, request, result) -> {},
+                (step, request, result) -> {});
     }
 
     private static BranchReply ask(XaParticipant<Line> participant, String gid, Operation operation, int quantity) {

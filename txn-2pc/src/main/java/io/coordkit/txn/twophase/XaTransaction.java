@@ -317,10 +317,10 @@ public final class XaTransaction implements TwoPhaseTransaction {
             }
             expired = true;
             log.warn(
-                    "Transaction '{}' is rolled back and its connections are closed: its timeout of {} has passed."
+                    "Transaction '{}' is rolled back and its connections are closed: its timeout of {} ms has passed."
                             + " Its body, work that the body has left running, or a database took too long",
                     gid(),
-                    start.terms().timeout());
+                    start.terms().timeout().toMillis());
             begun.forEach((resource, branch) -> database(resource).abort(branch));
         }
     }

@@ -15,6 +15,7 @@ import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TwoPhase.TwoPhaseBody;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import java.sql.Connection;
@@ -27,7 +28,9 @@ import org.jdbi.v3.core.Jdbi;
 import org.jdbi.v3.core.statement.UnableToExecuteStatementException;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /** A statement or a prepare fails. The body can continue from a savepoint, or the caller learns the real cause. */
 class FailedStatementsTest {
@@ -112,12 +115,18 @@ class FailedStatementsTest {
         return thrown;
     }
 
-    /** On PostgreSQL, a statement that has failed moves the check of the branch before its prepare. */
+    /** The branch fails in another place if the body has noticed the loss, or if its database has the log. */
     @ParameterizedTest
-    @EnumSource(names = {"MARIADB", "POSTGRESQL"})
-    void aConnectionThatIsLostBeforeThePrepare_isNamedInTheReason(TestShop.Kind kind) throws Exception {
+    @CsvSource({"MARIADB, false", "POSTGRESQL, false", "POSTGRESQL, true"})
+    void aConnectionThatIsLostBeforeThePrepare_isNamedInTheReason(TestShop.Kind kind, boolean hasLog) throws Exception {
         try (TestShop shop = new TestShop(kind)) {
-            TwoPhase coordinator = shop.coordinator(shop.source(), false);
+            TwoPhaseCoordinator.Builder builder = shop.builder(XaDatabase.of("shop", shop.source()), false);
+            if (hasLog) {
+                PGSimpleDataSource log = new PGSimpleDataSource();
+                log.setUrl(shop.url());
+                builder.log(SqlTxnLog.using(log));
+            }
+            TwoPhase coordinator = shop.open(builder);
             for (boolean bodyNotices : new boolean[] {false, true}) {
                 String gid = "noticed-" + bodyNotices;
                 Outcome<String> outcome = run(coordinator, gid, tx -> {
