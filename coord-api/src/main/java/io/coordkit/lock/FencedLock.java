@@ -52,6 +52,22 @@ public interface FencedLock extends Lock {
     }
 
     /**
+     * Returns whether any thread of any process holds this lock. The answer can be out of date at once, so use it for
+     * monitoring, and use {@link #tryLock()} to decide who may work. One side of a read-write lock reports only the
+     * holders of that side.
+     *
+     * <p>Unless the current thread holds the lock, this method reads it from the store, as {@link LockAdmin#inspect}
+     * does. It waits up to 10 seconds for the answer. An interrupt does not end the wait.
+     *
+     * @throws LockUnreachableException if the store did not answer
+     * @throws io.coordkit.ConfigurationException if an application's own backend does not support inspection
+     * @throws UnsupportedOperationException if an application's own {@code FencedLock} does not override this method
+     */
+    default boolean isLocked() {
+        throw new UnsupportedOperationException(getClass().getName() + " cannot tell whether it is locked");
+    }
+
+    /**
      * Acquires the lock, and waits up to 366 days for it, also while the store is unreachable.
      *
      * @throws LockLostException if the current thread has locked it before, and has lost it

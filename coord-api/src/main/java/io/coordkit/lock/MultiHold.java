@@ -1,11 +1,13 @@
 package io.coordkit.lock;
 
 import java.time.Duration;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
@@ -20,6 +22,22 @@ public final class MultiHold implements AutoCloseable {
 
     MultiHold(Map<String, Hold> holds) {
         this.holds = Collections.unmodifiableMap(new LinkedHashMap<>(holds));
+    }
+
+    /**
+     * Combines holds that the caller has acquired itself. Closing the result closes them.
+     *
+     * @throws IllegalArgumentException if two holds have the same name
+     */
+    public static MultiHold of(Collection<Hold> holds) {
+        Map<String, Hold> byName = new TreeMap<>();
+        for (Hold hold : holds) {
+            if (byName.put(hold.name(), hold) != null) {
+                throw new IllegalArgumentException(
+                        "holds must have different names, but two are '" + hold.name() + "'");
+            }
+        }
+        return new MultiHold(byName);
     }
 
     /** Returns the names of the locks, sorted. */
@@ -52,7 +70,7 @@ public final class MultiHold implements AutoCloseable {
 
     /**
      * Returns how long all locks are certainly still held, even if no renewal succeeds from now on. Zero if one of them
-     * is lost or closed.
+     * is lost or closed, or if there is none.
      */
     public Duration remaining() {
         return holds.values().stream()

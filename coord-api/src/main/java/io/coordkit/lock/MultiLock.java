@@ -1,6 +1,7 @@
 package io.coordkit.lock;
 
 import io.coordkit.lock.internal.engine.CombinedWait;
+import io.coordkit.lock.internal.engine.JdkMultiLock;
 import io.coordkit.lock.internal.engine.LockArguments;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -10,13 +11,18 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.locks.Lock;
 
 /**
  * Several locks that are acquired together: all of them or none. They are always acquired in the order of their names.
  * So clients that need some of the same locks cannot cause a deadlock.
  *
  * <p>While a client waits for one of the locks, it already holds those that come first in this order. Other clients
- * must wait for them. Get an instance from {@link LockClient#multiLock}. Immutable and thread-safe.
+ * must wait for them.
+ *
+ * <p>A {@link MultiHold} does not belong to a thread. So a thread that has one, and requests one of its locks again,
+ * waits for itself; with {@link #asReentrantLock()} it does not. Get an instance from {@link LockClient#multiLock}.
+ * Immutable and thread-safe.
  */
 public final class MultiLock {
     private final List<Mutex> mutexes;
@@ -84,6 +90,25 @@ public final class MultiLock {
         return tryAcquire(wait)
                 .orElseThrow(() -> new LockTimeoutException(
                         String.join(", ", names()), "these locks could not all be acquired within " + wait, null));
+    }
+
+    /**
+     * Returns these locks as one {@link Lock} that belongs to a thread. Locking it enters the
+     * {@linkplain Mutex#asReentrantLock() reentrant lock} of each name once, and unlocking it leaves each once. So the
+     * thread can re-enter any of them, alone or through another multi-lock, and gets a name's fencing token from
+     * {@code mutex(name).asReentrantLock().hold()}. The rules of {@link FencedLock} apply to each name.
+     *
+     * <ul>
+     *   <li>If a call that locks fails or returns false, the thread holds exactly what it held before.
+     *   <li>If one lock was lost, the last {@code unlock} releases the others, and throws a {@link LockLostException}.
+     *   <li>If the thread lacks one of the locks, {@code unlock} leaves none of them, and throws an
+     *       {@link IllegalMonitorStateException}.
+     *   <li>The order of the names prevents deadlocks only within one call. A thread that holds {@code b} and then
+     *       locks {@code a} and {@code b} can deadlock with another thread that locks both. Take the multi-lock first.
+     * </ul>
+     */
+    public Lock asReentrantLock() {
+        return new JdkMultiLock(mutexes.stream().map(Mutex::asReentrantLock).toList());
     }
 
     /** Acquires one of the locks. */

@@ -1,6 +1,8 @@
 package io.coordkit.lock.internal;
 
 import io.coordkit.lock.Hold;
+import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -9,19 +11,38 @@ import java.util.concurrent.CompletableFuture;
  * background.
  */
 public interface AwaitedRelease {
+    Duration RELEASE_WAIT = Duration.ofSeconds(1);
 
     /** Closes this hold, and waits. An interrupt does not end the wait, and the thread stays interrupted. */
-    void release();
+    void releaseWithin(Duration wait);
 
     /** Closes this hold. If a wait is needed, the future completes after it on the client's callback executor. */
     CompletableFuture<Void> releaseAsync();
 
-    /** Calls {@link #release()}. An application's own implementation of {@link Hold} is only closed. */
+    /** Calls {@link #releaseWithin}. An application's own implementation of {@link Hold} is only closed. */
     static void release(Hold hold) {
         if (hold instanceof AwaitedRelease awaited) {
-            awaited.release();
+            awaited.releaseWithin(RELEASE_WAIT);
         } else {
             hold.close();
+        }
+    }
+
+    /** Releases the holds together, and waits up to a second in total. */
+    static void releaseAll(List<Hold> holds) {
+        releaseAll(holds, RELEASE_WAIT);
+    }
+
+    /** Releases the holds together, the last one first, so that a waiter for several of them finds the rest free. */
+    static void releaseAll(List<Hold> holds, Duration wait) {
+        long deadline = System.nanoTime() + wait.toNanos();
+        for (int i = holds.size() - 1; i >= 0; i--) {
+            holds.get(i).close();
+        }
+        for (Hold hold : holds) {
+            if (hold instanceof AwaitedRelease awaited) {
+                awaited.releaseWithin(Duration.ofNanos(Math.max(0, deadline - System.nanoTime())));
+            }
         }
     }
 

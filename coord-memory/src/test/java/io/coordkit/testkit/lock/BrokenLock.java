@@ -30,6 +30,11 @@ final class BrokenLock implements FencedLock {
     }
 
     @Override
+    public boolean isLocked() {
+        return lock.isLocked();
+    }
+
+    @Override
     public void lock() {
         if (fault == LockFault.L78_LOCK_HIDES_THE_END_OF_A_LEASE) {
             var unused = lock.isHeldByCurrentThread(); // takes the news of the loss away from the caller

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
+import io.coordkit.lock.FencedLock;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockAdmin;
 import io.coordkit.lock.LockClient;
@@ -65,10 +66,13 @@ abstract class AdminRules extends SemaphoreRules {
         }
         LockAdmin admin = client(LONG_TTL).admin();
         assertThat(admin.inspect(name)).as("of a free lock").isEmpty();
+        FencedLock watched = client(LONG_TTL).mutex(name).asReentrantLock();
+        assertThat(watched.isLocked()).as("isLocked of a free lock").isFalse();
         Instant before = Instant.now();
         try (Hold hold = client(LONG_TTL).mutex(name).acquire(patience())) {
             LockStatus status = admin.inspect(name).orElseThrow();
             assertThat(status.name()).isEqualTo(name);
+            assertThat(watched.isLocked()).as("isLocked of a held lock").isTrue();
             assertThat(status.grant()).isEqualTo(hold.token() >> 10);
             assertThat(status.leastToken()).isEqualTo(hold.token());
             assertThat(status.holder())

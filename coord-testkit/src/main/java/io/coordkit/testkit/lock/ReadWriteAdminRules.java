@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.lock.FencedLock;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockAdmin;
 import io.coordkit.lock.LockClient;
@@ -54,6 +55,11 @@ abstract class ReadWriteAdminRules extends AdminRules {
             assertThat(reader.waiters()).isEqualTo(1);
         });
         assertThat(admin.writers().inspect(name)).as("while the writer waits").isEmpty();
+        FencedLock read = client.readWrite(name).read().asReentrantLock();
+        FencedLock write = client.readWrite(name).write().asReentrantLock();
+        assertThat(List.of(read.isLocked(), write.isLocked()))
+                .as("isLocked with readers")
+                .containsExactly(true, false);
         assertThat(admin.readers().list(name, 10)).containsExactly(name);
         assertThat(admin.writers().list(name, 10)).containsExactly(name);
         assertThat(admin.list(name, 10)).as("mutexes").isEmpty();
@@ -67,6 +73,9 @@ abstract class ReadWriteAdminRules extends AdminRules {
         try (Hold writer = answer(writing)) {
             assertThat(admin.writers().inspect(name).orElseThrow().leastToken()).isEqualTo(writer.token());
             assertThat(admin.readers().holders(name)).isEmpty();
+            assertThat(List.of(read.isLocked(), write.isLocked()))
+                    .as("isLocked with a writer")
+                    .containsExactly(false, true);
         }
     }
 

@@ -200,6 +200,11 @@ final class ClientMutex implements Mutex, AsyncAttempt {
         return new JdkLock(this, id, client.threadLocks);
     }
 
+    boolean isLockedInStore() {
+        client.requireOpen();
+        return LockInspection.isLocked(client.backend, id);
+    }
+
     private void deliver(
             CompletableFuture<Hold> promise,
             Waiter waiter,

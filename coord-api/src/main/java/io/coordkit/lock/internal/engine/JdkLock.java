@@ -131,6 +131,16 @@ final class JdkLock implements FencedLock {
         return (int) Math.min(entries.count(id.kind()), Integer.MAX_VALUE);
     }
 
+    @Override
+    public boolean isLocked() {
+        // The store does not know a reader that has entered under its own write lock.
+        ThreadEntries entries = register.get(me());
+        return (entries != null
+                        && entries.count(id.kind()) > 0
+                        && entries.hold().isHeld())
+                || mutex.isLockedInStore();
+    }
+
     /** Not supported, because conditions would have to work across processes. */
     @Override
     public Condition newCondition() {

@@ -149,7 +149,7 @@ public final class LockEngine {
                 .toArray(CompletableFuture<?>[]::new));
     }
 
-    private void requireOpen() {
+    void requireOpen() {
         if (closed) {
             throw new IllegalStateException("Lock client is closed");
         }

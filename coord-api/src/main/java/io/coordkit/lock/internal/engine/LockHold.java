@@ -20,8 +20,6 @@ import org.jspecify.annotations.Nullable;
  * {@link LockOwnership}.
  */
 final class LockHold implements Hold, AwaitedRelease {
-    private static final Duration RELEASE_WAIT = Duration.ofSeconds(1);
-
     private final LockDriver lock;
     private final LockOwnership ownership;
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -147,10 +145,10 @@ final class LockHold implements Hold, AwaitedRelease {
     }
 
     @Override
-    public void release() {
+    public void releaseWithin(Duration wait) {
         close();
         try {
-            var unused = Uninterruptibly.get(released(), RELEASE_WAIT);
+            var unused = Uninterruptibly.get(released(), wait);
         } catch (ExecutionException | TimeoutException e) {
             // The driver repeats the release, and logs its failures.
         }

@@ -62,6 +62,7 @@ final class RenewalWatchdog {
             long now = client.timing.now();
             renewAndExpire(now);
             leases.values().forEach(poll -> poll.sendIfDue(now));
+            client.threadLocks.forgetEndedThreads();
         } finally { // also after a failure, because every renewal needs a tick
             ticking.set(false);
             if (!watched.isEmpty() || !leases.isEmpty()) {

@@ -6,7 +6,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The hold of one thread in a {@link JdkLock}, and how many times the thread has entered it. Both sides of a read-write
- * lock share one hold. Only that thread uses this object, except for {@link #mayBeAbandoned}.
+ * lock share one hold. Only that thread uses this object, except for {@link #mayBeAbandoned} and
+ * {@link #isHeldWithoutLease}.
  *
  * <p>A thread can get a lock anew without having unlocked its lost hold. The lost entries then wait behind the new
  * ones, because outer code may still unlock them, and must learn of the loss.
@@ -74,6 +75,11 @@ final class ThreadEntries {
         } catch (LockLostException lost) {
             return true;
         }
+    }
+
+    /** Returns whether the watchdog keeps this lock until it is unlocked. */
+    boolean isHeldWithoutLease() {
+        return !leased && hold.isHeld();
     }
 
     boolean hasLostItsLease() {

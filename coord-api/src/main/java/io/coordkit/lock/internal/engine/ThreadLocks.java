@@ -1,10 +1,14 @@
 package io.coordkit.lock.internal.engine;
 
+import io.coordkit.lock.LockClient;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Knows which threads have entered which locks of one client. Thread-safe.
@@ -13,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * latest of these entries are kept, so that they do not fill the memory.
  */
 final class ThreadLocks {
+    private static final Logger log = LoggerFactory.getLogger(LockClient.class);
     private static final int MAX_ABANDONED = 10_000;
 
     private final Map<Owner, ThreadEntries> entries = new ConcurrentHashMap<>();
@@ -38,6 +43,27 @@ final class ThreadLocks {
         } else {
             entries.put(owner, lost);
             mayForget(owner);
+        }
+    }
+
+    /**
+     * Drops the entries that nobody can unlock any more, and warns of each lock that is still renewed. Such a lock stays
+     * held, because {@code main} may lock and return on purpose.
+     */
+    void forgetEndedThreads() {
+        List<Owner> ended = entries.keySet().stream()
+                .filter(owner -> !owner.thread().isAlive())
+                .toList();
+        for (Owner owner : ended) {
+            ThreadEntries left = entries.remove(owner); // null if the thread has unlocked just before its end
+            if (left != null && left.isHeldWithoutLease()) {
+                log.warn(
+                        "Lock '{}' is still held by {}, which has ended without unlocking it. The watchdog renews the"
+                                + " lock until the lock client is closed, or the lock is released by force. Unless that"
+                                + " is intended, call unlock() in a finally block",
+                        LockArguments.printable(owner.lock().name()),
+                        LockArguments.printable(owner.thread().toString()));
+            }
         }
     }
 
