@@ -19,10 +19,12 @@ public final class Warnings implements AutoCloseable {
     }
 
     public List<String> texts() {
-        return logged.list.stream()
-                .filter(event -> event.getLevel().equals(Level.WARN))
-                .map(ILoggingEvent::getFormattedMessage)
-                .toList();
+        synchronized (logged) { // as the appender is, while another thread logs
+            return logged.list.stream()
+                    .filter(event -> event.getLevel().equals(Level.WARN))
+                    .map(ILoggingEvent::getFormattedMessage)
+                    .toList();
+        }
     }
 
     @Override

@@ -6,7 +6,8 @@ import org.springframework.integration.support.locks.LockRegistry;
 
 /**
  * A {@link LockRegistry} for Spring Integration, whose locks are those of a {@link LockClient}. The text of the key is
- * the name of the lock. Thread-safe.
+ * the name of the lock. With Spring Integration 7, each lock is a {@code DistributedLock}, whose TTL is a
+ * {@linkplain io.coordkit.lock.Mutex#withLease lease}. Without a TTL, the watchdog renews the lock. Thread-safe.
  */
 public final class LockClientRegistry implements LockRegistry {
     private final LockClient locks;
@@ -18,6 +19,6 @@ public final class LockClientRegistry implements LockRegistry {
 
     @Override
     public Lock obtain(Object lockKey) {
-        return locks.mutex(lockKey.toString()).asLock();
+        return DistributedLockProxy.of(locks.mutex(lockKey.toString()));
     }
 }

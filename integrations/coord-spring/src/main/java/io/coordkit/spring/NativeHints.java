@@ -1,5 +1,6 @@
 package io.coordkit.spring;
 
+import io.coordkit.lock.FencedLock;
 import java.sql.Array;
 import java.sql.CallableStatement;
 import java.sql.Connection;
@@ -8,14 +9,17 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.Statement;
 import java.util.List;
+import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
+import org.springframework.aot.hint.TypeReference;
+import org.springframework.util.ClassUtils;
 
 /**
- * What a native image needs to know: scripts and SQL files, proxies for connections, and the classes whose methods are
+ * What a native image needs to know: scripts and SQL files, proxies for connections and locks, and the classes whose methods are
  * called by name.
  */
 final class NativeHints implements RuntimeHintsRegistrar {
@@ -48,6 +52,15 @@ final class NativeHints implements RuntimeHintsRegistrar {
     public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
         hints.resources().registerPattern("io/coordkit/**/*.lua").registerPattern("io/coordkit/**/*.sql");
         PROXIES.forEach(type -> hints.proxies().registerJdkProxy(type));
+        if (ClassUtils.isPresent(DistributedLockProxy.DISTRIBUTED_LOCK, classLoader)) {
+            hints.proxies()
+                    .registerJdkProxy(
+                            TypeReference.of(DistributedLockProxy.DISTRIBUTED_LOCK),
+                            TypeReference.of(FencedLock.class));
+            for (Class<?> type : List.of(Lock.class, FencedLock.class)) {
+                hints.reflection().registerType(type, MemberCategory.INVOKE_PUBLIC_METHODS);
+            }
+        }
         for (String driver : DRIVERS) {
             hints.reflection()
                     .registerTypeIfPresent(
