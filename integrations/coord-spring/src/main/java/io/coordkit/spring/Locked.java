@@ -14,6 +14,10 @@ import java.lang.annotation.Target;
  * {@literal @}Transactional
  * public void sell(String sku) { ... }
  *
+ * {@literal @}Locked(value = "sku:#{#skus}", each = true)
+ * {@literal @}Transactional
+ * public void checkout(List&lt;String&gt; skus) { ... }
+ *
  * {@literal @}Scheduled(cron = "0 0 3 * * *")
  * {@literal @}Locked(value = "nightly-report", atLeast = "10s", atMost = "1h")
  * public void report() { ... }
@@ -44,7 +48,7 @@ import java.lang.annotation.Target;
  * created.
  *
  * <p>This annotation can be put on your own annotations for methods, which may use {@code @AliasFor}. Its texts may
- * contain properties of the application, as in <code>${report.time}</code>. A method can have only one lock.
+ * contain properties of the application, as in <code>${report.time}</code>. A method can have only one such annotation.
  *
  * <h2>Asynchronous methods</h2>
  *
@@ -75,8 +79,37 @@ public @interface Locked {
      *
      * <p>A call fails if an expression returns an object that does not override {@code toString}. The name would then
      * contain the object's hash code, so two objects for the same order could get different locks.
+     *
+     * <p>A collection becomes part of one name, such as {@code sku:[book, pen]}, and Coordkit logs one warning. To lock
+     * its elements, set {@link #each}. If the collection is a composite key, write <code>#{#key.toString()}</code>.
      */
     String value();
+
+    /**
+     * Whether to take one lock for each element of a collection. Exactly one expression in the name must then return a
+     * collection or an array, as in <code>sku:#{#skus}</code> or <code>sku:#{#order.lines.![sku]}</code>. Each element
+     * takes the place of that expression, and so names the same lock as in a method that locks only this element.
+     *
+     * <p>The method gets all locks or none. They are acquired in the order of their names, as by a
+     * {@link io.coordkit.lock.MultiLock}, and {@link #maxWait} is the wait for all of them. The loss of one lock counts
+     * as the loss of all. With an empty collection, the method runs without a lock.
+     *
+     * <p>Each lock has its own fencing token, so such a method takes a {@link io.coordkit.lock.MultiHold} parameter in
+     * place of a {@code Hold}. It cannot have {@link #atLeast}, and {@link #atMost} starts for each lock when that lock
+     * is acquired.
+     */
+    boolean each() default false;
+
+    /**
+     * Whether to take a mutex, or one side of a {@linkplain io.coordkit.lock.ReadWriteMutex read-write lock}. These are
+     * different locks even if their names are equal, so use {@link Mode#WRITE} for the methods that must exclude
+     * readers. Not every store has read-write locks, and they cannot have {@link #atLeast}.
+     *
+     * <p>A writer may call a reader, which re-enters the write lock. If a reader calls a writer, that call throws an
+     * {@link IllegalMonitorStateException}. So does a writer that follows a reader in one transaction of their caller,
+     * because the read lock lasts until that transaction ends.
+     */
+    Mode mode() default Mode.MUTEX;
 
     /**
      * How long to wait for the lock, such as {@code 5s}. Zero means that the method does not wait. The default is 10
@@ -100,6 +133,16 @@ public @interface Locked {
      * no limit: the lock is renewed until the method ends.
      */
     String atMost() default "";
+
+    /** The kind of lock that a method takes. */
+    enum Mode {
+        /** The exclusive lock of {@link io.coordkit.lock.LockClient#mutex}. */
+        MUTEX,
+        /** The read lock, which readers share. It excludes only {@link #WRITE}. */
+        READ,
+        /** The write lock, which excludes {@link #READ} and other writers. */
+        WRITE
+    }
 
     /** What happens if a lock stays busy. */
     enum IfBusy {

@@ -3,8 +3,10 @@ package io.coordkit.spring.internal.locked;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.lock.Hold;
 import io.coordkit.spring.Locked;
 import java.util.Arrays;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -38,6 +40,15 @@ class LockedMethodTest {
         @Locked(value = "a", atMost = "2d")
         public void veryLong() {}
 
+        @Locked(value = "#{#skus}", each = true)
+        public void oneHold(List<String> skus, Hold hold) {}
+
+        @Locked(value = "#{#skus}", each = true, atLeast = "1s", atMost = "5s")
+        public void eachAtLeast(List<String> skus) {}
+
+        @Locked(value = "a", mode = Locked.Mode.WRITE, atLeast = "1s", atMost = "5s")
+        public void writerAtLeast() {}
+
         @Locked("a")
         public Future<String> async() {
             hidden();
@@ -60,6 +71,9 @@ class LockedMethodTest {
         "endless, atLeast also needs atMost",
         "reversed, atLeast must not be longer",
         "veryLong, atMost has the limits of a TTL",
+        "oneHold, MultiHold",
+        "eachAtLeast, atLeast does not work with each",
+        "writerAtLeast, no minimum time",
         "async, released before the work is done",
         "count, ifBusy=FAIL"
     })

@@ -43,7 +43,7 @@ final class AsyncHold implements AutoCloseable {
             kept.check();
             return failure;
         } catch (LockLostException lost) {
-            if (failure instanceof LockLostException known && known.lockName().equals(call.name())) {
+            if (failure instanceof LockLostException known && call.needs(known.lockName())) {
                 return known;
             }
             if (failure != null) {

@@ -4,12 +4,19 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.spring.Locked;
 import java.lang.reflect.Method;
 import java.util.Arrays;
+import java.util.Collection;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.context.expression.MethodBasedEvaluationContext;
@@ -25,9 +32,11 @@ import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ObjectUtils;
 
-/** The name of the lock of a {@link Locked} method: text with SpEL expressions. Immutable. */
+/** The name of the lock of a {@link Locked} method: text with SpEL expressions. Thread-safe. */
 final class LockNameTemplate {
+    private static final Logger log = LoggerFactory.getLogger(Locked.class);
     private static final ParameterNameDiscoverer NAMES = new DefaultParameterNameDiscoverer();
     /** What {@link Object#toString} returns. The first group is the class, and the second one marks an array. */
     private static final Pattern HASH =
@@ -36,6 +45,7 @@ final class LockNameTemplate {
     private final Method method;
     private final String location;
     private final List<Expression> parts;
+    private final AtomicBoolean warned = new AtomicBoolean();
 
     /**
      * @param location the annotation and its method, for messages
@@ -85,32 +95,98 @@ final class LockNameTemplate {
                 || (names != null && Arrays.asList(names).contains(variable));
     }
 
+    /** Returns the text around the expressions, such as {@code sku:#{}}. Empty if there is none. */
+    Optional<String> pattern() {
+        return parts.stream().allMatch(SpelExpression.class::isInstance)
+                ? Optional.empty()
+                : Optional.of(parts.stream()
+                        .map(part -> part instanceof SpelExpression ? "#{}" : part.getExpressionString())
+                        .collect(Collectors.joining()));
+    }
+
     /**
      * Returns the name for a call with these arguments.
      *
      * @throws IllegalArgumentException if a part is null, or would differ from process to process
      */
     String of(Object target, @Nullable Object[] arguments, BeanFactory beans) {
-        MethodBasedEvaluationContext context = new MethodBasedEvaluationContext(target, method, arguments, NAMES);
-        context.setBeanResolver(new BeanFactoryResolver(beans));
+        MethodBasedEvaluationContext context = context(target, arguments, beans);
         StringBuilder name = new StringBuilder();
         for (Expression part : parts) {
             Object value = valueOf(part, context);
-            if (value == null) {
-                throw refused(part, "is null, so the lock has no name");
+            name.append(text(part, value, arguments));
+            if (value instanceof Collection && !warned.getAndSet(true)) {
+                log.warn(
+                        "{}: #{{}} is a collection, but names ONE lock, which does not exclude calls that lock some of"
+                                + " the same elements. Set each = true to lock each element. If the collection is a"
+                                + " composite key, append .toString() to the expression, which keeps the name",
+                        location,
+                        part.getExpressionString());
             }
-            String shown = value.toString();
-            if (part instanceof SpelExpression && shown.indexOf('@') >= 0) {
-                typeWithoutText(value, shown, arguments).ifPresent(type -> {
-                    throw refused(
-                            part,
-                            "contains a " + type + " without a toString method, so one key would have several locks."
-                                    + " Use one of its properties, as in #{#order.id}");
-                });
-            }
-            name.append(shown);
         }
         return name.toString();
+    }
+
+    /**
+     * Returns one name for each element of the call's collection, sorted and without duplicates.
+     *
+     * @throws IllegalArgumentException as {@link #of} does, and unless exactly one part is a collection or an array
+     */
+    Set<String> ofEach(Object target, @Nullable Object[] arguments, BeanFactory beans) {
+        MethodBasedEvaluationContext context = context(target, arguments, beans);
+        StringBuilder before = new StringBuilder();
+        StringBuilder after = new StringBuilder();
+        List<String> elements = null;
+        for (Expression part : parts) {
+            Object value = valueOf(part, context);
+            Object many = ObjectUtils.isArray(value) ? Arrays.asList(ObjectUtils.toObjectArray(value)) : value;
+            if (!(many instanceof Collection<?> collection)) {
+                (elements == null ? before : after).append(text(part, value, arguments));
+            } else if (elements == null) {
+                elements = collection.stream()
+                        .map(element -> elementText(part, element, arguments))
+                        .toList();
+            } else {
+                throw refused(part, "is a second collection, but each = true takes only one");
+            }
+        }
+        if (elements == null) {
+            throw new IllegalArgumentException(location + ": each = true needs an expression that returns a collection"
+                    + " or an array, as in sku:#{#skus}");
+        }
+        return elements.stream().map(text -> before + text + after).collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private MethodBasedEvaluationContext context(Object target, @Nullable Object[] arguments, BeanFactory beans) {
+        MethodBasedEvaluationContext context = new MethodBasedEvaluationContext(target, method, arguments, NAMES);
+        context.setBeanResolver(new BeanFactoryResolver(beans));
+        return context;
+    }
+
+    private String elementText(Expression part, @Nullable Object element, @Nullable Object[] arguments) {
+        if (element == null) {
+            throw refused(part, "contains null, which names no lock");
+        }
+        if (element instanceof Collection) { // such as the projection #orders.![skus]
+            throw refused(part, "contains a collection, whose elements would not be locked. Flatten it");
+        }
+        return text(part, element, arguments);
+    }
+
+    private String text(Expression part, @Nullable Object value, @Nullable Object[] arguments) {
+        if (value == null) {
+            throw refused(part, "is null, so the lock has no name");
+        }
+        String shown = value.toString();
+        if (part instanceof SpelExpression && shown.indexOf('@') >= 0) {
+            typeWithoutText(value, shown, arguments).ifPresent(type -> {
+                throw refused(
+                        part,
+                        "contains a " + type + " without a toString method, so one key would have several locks."
+                                + " Use one of its properties, as in #{#order.id}");
+            });
+        }
+        return shown;
     }
 
     private @Nullable Object valueOf(Expression part, MethodBasedEvaluationContext context) {

@@ -3,13 +3,19 @@ package io.coordkit.spring.internal.locked;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
+import io.coordkit.lock.LockException;
 import io.coordkit.lock.LockTimeoutException;
 import io.coordkit.lock.Mutex;
 import io.coordkit.lock.internal.AsyncAttempt;
 import io.coordkit.spring.Locked;
+import io.coordkit.spring.internal.locked.LockKey.Enclosing;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
@@ -25,23 +31,72 @@ final class LockRequests {
         this.holds = holds;
     }
 
-    /** Waits for the lock. Returns empty if the method is skipped. */
+    /** Waits for the call's locks. Returns empty if the method is skipped. */
     Optional<Hold> acquire(LockedCall call) {
-        Optional<Hold> hold = holds.reenter(call.name()).or(() -> tryAcquire(call));
-        if (hold.isEmpty()) {
-            LockTimeoutException busy = busy(call);
-            if (!call.isSkippedAfter(busy)) {
-                throw busy;
+        Map<LockKey, Hold> reentered = reenter(call, holds::find);
+        try {
+            if (call.method().locksEach()) {
+                return Optional.of(await(send(call, reentered)));
             }
+            LockKey key = call.keys().get(0);
+            Hold outer = reentered.get(key);
+            return Optional.of(
+                    outer != null
+                            ? outer
+                            : acquire(call.method(), key, call.method().longestWait()));
+        } catch (InterruptedException e) { // most locked methods do not declare it, and Spring would hide it
+            Thread.currentThread().interrupt();
+            throw new LockTimeoutException(call.name(), "interrupted while waiting", e);
+        } catch (LockTimeoutException busy) {
+            if (call.isSkippedAfter(busy)) {
+                return Optional.empty();
+            }
+            throw busy;
         }
-        return hold;
+    }
+
+    private Hold acquire(LockedMethod method, LockKey key, Duration wait) throws InterruptedException {
+        Mutex mutex = mutex(method, key);
+        return (wait.isZero() ? mutex.tryAcquire() : mutex.tryAcquire(wait)).orElseThrow(() -> method.busy(key.name()));
+    }
+
+    private static Hold await(CompletableFuture<Hold> request) throws InterruptedException {
+        try {
+            return request.get();
+        } catch (InterruptedException e) {
+            request.cancel(false);
+            var unused = request.thenAccept(Hold::close);
+            throw e;
+        } catch (ExecutionException e) {
+            if (e.getCause() instanceof RuntimeException failure) {
+                if (failure instanceof LockException) {
+                    failure.fillInStackTrace(); // so that the log shows which call has failed
+                }
+                throw failure;
+            }
+            throw new CompletionException(e.getCause());
+        }
+    }
+
+    /** Returns new holds of those locks of the call that an enclosing method has. */
+    private static Map<LockKey, Hold> reenter(LockedCall call, Enclosing enclosing) {
+        Map<LockKey, Hold> reentered = new HashMap<>();
+        try {
+            for (LockKey key : call.keys()) {
+                Hold outer = key.coveredBy(enclosing);
+                if (outer != null) {
+                    reentered.put(key, outer.reenter());
+                }
+            }
+        } catch (RuntimeException e) {
+            reentered.values().forEach(Hold::close);
+            throw e;
+        }
+        return reentered;
     }
 
     /** A request for which no thread waits. Cancelling its future withdraws it. */
     record Request(CompletableFuture<Hold> hold, Executor executor) {
-        static Request reentered(Hold hold) {
-            return new Request(CompletableFuture.completedFuture(hold), Runnable::run);
-        }
 
         /** Runs the action on the thread on which the method is to start. */
         void whenAnswered(BiConsumer<Hold, Throwable> action) {
@@ -49,39 +104,55 @@ final class LockRequests {
         }
     }
 
-    /** Even after a quick answer, the method does not start on the caller's thread, which may have a transaction. */
-    Request acquireAsync(LockedCall call) {
+    /**
+     * Only a method that re-enters all its locks starts on the caller's thread. Others do not, even after a quick
+     * answer, because that thread may have a transaction.
+     */
+    Request acquireAsync(LockedCall call, Enclosing enclosing) {
+        Map<LockKey, Hold> reentered = reenter(call, enclosing);
+        boolean nested = !reentered.isEmpty() && reentered.size() == call.keys().size();
+        CompletableFuture<Hold> hold = send(call, reentered);
         Thread caller = Thread.currentThread();
-        return holds.reenter(call.name()).map(Request::reentered).orElseGet(() -> {
-            CompletableFuture<Hold> hold = send(call);
-            return new Request(hold, task -> {
-                if (Thread.currentThread().equals(caller) && !hold.isCancelled()) {
-                    threads.start("coordkit-locked-method", task);
-                } else {
-                    task.run();
-                }
-            });
+        return new Request(hold, task -> {
+            if (!nested && Thread.currentThread().equals(caller) && !hold.isCancelled()) {
+                threads.start("coordkit-locked-method", task);
+            } else {
+                task.run();
+            }
         });
     }
 
-    /** Does what {@link Mutex#acquireAsync} does, also if the method does not wait. */
-    private CompletableFuture<Hold> send(LockedCall call) {
-        Mutex mutex = mutex(call);
-        if (!call.method().longestWait().isZero()) {
-            return mutex.acquireAsync(call.method().longestWait());
+    private CompletableFuture<Hold> send(LockedCall call, Map<LockKey, Hold> reentered) {
+        LockedMethod method = call.method();
+        if (method.locksEach()) {
+            return new GroupRequest(call, reentered, (key, wait) -> send(method, key, wait)).send();
         }
-        return mutex instanceof AsyncAttempt attempt ? attempt.acquireIfFree() : tryOnOwnThread(call);
+        LockKey key = call.keys().get(0);
+        Hold outer = reentered.get(key);
+        return outer != null ? CompletableFuture.completedFuture(outer) : send(method, key, method.longestWait());
+    }
+
+    /** Does what {@link Mutex#acquireAsync} does, also without a wait. */
+    private CompletableFuture<Hold> send(LockedMethod method, LockKey key, Duration wait) {
+        Mutex mutex = mutex(method, key);
+        if (!wait.isZero()) {
+            return mutex.acquireAsync(wait);
+        }
+        return mutex instanceof AsyncAttempt attempt ? attempt.acquireIfFree() : tryOnOwnThread(method, key);
     }
 
     /** For an application's own implementation of {@link Mutex}. */
-    private CompletableFuture<Hold> tryOnOwnThread(LockedCall call) {
+    private CompletableFuture<Hold> tryOnOwnThread(LockedMethod method, LockKey key) {
         CompletableFuture<Hold> request = new CompletableFuture<>();
         threads.start("coordkit-lock-attempt", () -> {
             try {
-                Hold hold = tryAcquire(call).orElseThrow(() -> busy(call));
+                Hold hold = acquire(method, key, Duration.ZERO);
                 if (!request.complete(hold)) {
                     hold.close();
                 }
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                request.completeExceptionally(new LockTimeoutException(key.name(), "interrupted while waiting", e));
             } catch (RuntimeException e) {
                 request.completeExceptionally(e);
             }
@@ -89,22 +160,7 @@ final class LockRequests {
         return request;
     }
 
-    private Optional<Hold> tryAcquire(LockedCall call) {
-        Duration wait = call.method().longestWait();
-        try {
-            return wait.isZero() ? mutex(call).tryAcquire() : mutex(call).tryAcquire(wait);
-        } catch (InterruptedException e) { // most locked methods do not declare it, and Spring would hide it
-            Thread.currentThread().interrupt();
-            throw new LockTimeoutException(call.name(), "interrupted while waiting", e);
-        }
-    }
-
-    private Mutex mutex(LockedCall call) {
-        return call.method().limited(locks.get().mutex(call.name()));
-    }
-
-    private static LockTimeoutException busy(LockedCall call) {
-        return new LockTimeoutException(
-                call.name(), "stayed busy for " + call.method().longestWait(), null);
+    private Mutex mutex(LockedMethod method, LockKey key) {
+        return method.limited(key.in(locks.get()));
     }
 }

@@ -4,10 +4,16 @@ import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockLostException;
 import io.coordkit.lock.LockTimeoutException;
+import io.coordkit.lock.MultiHold;
 import io.coordkit.spring.Locked;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.Arrays;
+import java.util.Collection;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -22,14 +28,17 @@ final class LockedCall {
 
     private final LockedMethod method;
     private final ProxyMethodInvocation invocation;
-    private final String name;
+    private final List<LockKey> keys;
     private volatile boolean committed;
 
     /** @param invocation is used only by this object */
     LockedCall(LockedMethod method, ProxyMethodInvocation invocation, BeanFactory beans) {
         this.method = method;
         this.invocation = invocation;
-        this.name = method.name().of(target(), invocation.getArguments(), beans);
+        Collection<String> names = method.locksEach()
+                ? method.name().ofEach(target(), invocation.getArguments(), beans)
+                : List.of(method.name().of(target(), invocation.getArguments(), beans));
+        this.keys = names.stream().map(name -> new LockKey(name, method.mode())).toList();
     }
 
     private Object target() {
@@ -40,9 +49,29 @@ final class LockedCall {
         return method;
     }
 
-    /** Returns the name of the lock. */
+    /** Returns the locks in the order in which they are acquired. Without {@link Locked#each}, there is one. */
+    List<LockKey> keys() {
+        return keys;
+    }
+
+    /** Returns the names of the locks, for messages. */
     String name() {
-        return name;
+        return keys.stream().map(LockKey::name).collect(Collectors.joining(", "));
+    }
+
+    /** Returns whether one of the locks has this name. */
+    boolean needs(String name) {
+        return keys.contains(new LockKey(name, method.mode()));
+    }
+
+    /** Splits a hold of this call into those of its locks. */
+    Map<LockKey, Hold> byKey(Hold hold) {
+        List<Hold> parts = HoldGroup.partsOf(hold);
+        Map<LockKey, Hold> byKey = new HashMap<>();
+        for (int i = 0; i < keys.size(); i++) {
+            byKey.put(keys.get(i), parts.get(i));
+        }
+        return byKey;
     }
 
     /** Returns the name that Spring gives to the transaction if the method is {@code @Transactional}. */
@@ -64,6 +93,8 @@ final class LockedCall {
         for (int i = 0; i < arguments.length; i++) {
             if (types[i] == Hold.class) {
                 arguments[i] = hold;
+            } else if (types[i] == MultiHold.class && hold instanceof HoldGroup group) {
+                arguments[i] = group.asMultiHold();
             }
         }
         invocation.setArguments(arguments);
@@ -80,7 +111,7 @@ final class LockedCall {
     boolean isSkippedAfter(Throwable failure) {
         boolean skipped = method.skips() && failure instanceof LockTimeoutException;
         if (skipped) {
-            log.debug("Lock '{}' is busy, so {} is skipped", LogText.escape(name), method.method());
+            log.debug("Lock '{}' is busy, so {} is skipped", LogText.escape(name()), method.method());
         }
         return skipped;
     }
@@ -96,7 +127,7 @@ final class LockedCall {
             return lost;
         }
         LockLostException explained = new LockLostException(
-                name,
+                lost.lockName(),
                 "lost after " + method.method().getName() + " had committed a transaction, which is NOT rolled back."
                         + " Check its data before you repeat the call",
                 lost);

@@ -37,7 +37,7 @@ record LockedFutures(LockRequests requests, ThreadHolds holds, ObjectProvider<Ta
                 result.completeExceptionally(e);
             }
         });
-        LockRequests.Request request = requests.acquireAsync(call);
+        LockRequests.Request request = requests.acquireAsync(call, holds::find);
         var unused = result.whenComplete((value, failure) -> request.hold().cancel(false));
         request.whenAnswered((hold, failure) -> {
             if (failure == null) {

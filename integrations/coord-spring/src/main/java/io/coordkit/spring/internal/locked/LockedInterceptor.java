@@ -58,7 +58,7 @@ final class LockedInterceptor implements MethodInterceptor {
     }
 
     private @Nullable Object runPlain(LockedCall call) throws Exception {
-        boolean endsWithMethod = ThreadHolds.HAS_TRANSACTIONS && !CallerTransaction.isOpen() && !holds.has(call.name());
+        boolean endsWithMethod = ThreadHolds.HAS_TRANSACTIONS && !CallerTransaction.isOpen() && !holds.covers(call);
         return endsWithMethod ? dsTransactions.run(call.method(), () -> run(call)) : run(call);
     }
 

@@ -1,13 +1,17 @@
 package io.coordkit.spring.internal.locked;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockOptions;
+import io.coordkit.lock.LockTimeoutException;
 import io.coordkit.lock.Mutex;
 import io.coordkit.spring.Locked;
 import io.coordkit.spring.Locked.IfBusy;
+import io.coordkit.spring.Locked.Mode;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -28,6 +32,8 @@ final class LockedMethod {
     private final Method method;
     private final String location;
     private final LockNameTemplate name;
+    private final boolean each;
+    private final Mode mode;
     private final LockedResultKind kind;
     private final Duration wait;
     private final boolean skips;
@@ -40,6 +46,8 @@ final class LockedMethod {
         boolean scheduled =
                 MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).isPresent(SCHEDULED);
         this.name = new LockNameTemplate(method, template(locked.value(), properties), location);
+        this.each = locked.each();
+        this.mode = locked.mode();
         this.kind = LockedResultKind.of(method, this::refused);
         this.wait = time("maxWait", locked.maxWait(), properties).orElse(scheduled ? Duration.ZERO : DEFAULT_WAIT);
         this.skips = locked.ifBusy() == IfBusy.SKIP || (locked.ifBusy() == IfBusy.DEFAULT && scheduled);
@@ -75,6 +83,9 @@ final class LockedMethod {
         if (AnnotatedElementUtils.getAllMergedAnnotations(method, Locked.class).size() > 1) {
             throw refused("the method has several annotations with @Locked, but can have only one lock. Remove one");
         }
+        if (each && List.of(method.getParameterTypes()).contains(Hold.class)) {
+            throw refused("with each = true, each lock has its own hold. Change the Hold parameter to a MultiHold");
+        }
         Class<?> result = method.getReturnType();
         if (skips && result.isPrimitive() && result != void.class && result != boolean.class) {
             throw refused(
@@ -83,6 +94,13 @@ final class LockedMethod {
     }
 
     private void requireLimits() {
+        if (!atLeast.isZero() && each) {
+            throw refused("atLeast does not work with each = true: a call that gets only some of its locks would keep"
+                    + " them without running. Remove atLeast");
+        }
+        if (!atLeast.isZero() && mode != Mode.MUTEX) {
+            throw refused("a read-write lock has no minimum time. Remove atLeast or mode");
+        }
         Duration end = atMost;
         if (end == null) {
             if (!atLeast.isZero()) {
@@ -147,6 +165,14 @@ final class LockedMethod {
         return name;
     }
 
+    boolean locksEach() {
+        return each;
+    }
+
+    Mode mode() {
+        return mode;
+    }
+
     LockedResultKind kind() {
         return kind;
     }
@@ -157,6 +183,10 @@ final class LockedMethod {
 
     boolean skips() {
         return skips;
+    }
+
+    LockTimeoutException busy(String lock) {
+        return new LockTimeoutException(lock, "stayed busy for " + wait, null);
     }
 
     /** Returns this lock with the time limits of the annotation. */

@@ -43,6 +43,7 @@ final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
     private final transient Map<String, Advised> early = new ConcurrentHashMap<>();
 
     private final transient ThreadHolds holds = new ThreadHolds();
+    private final transient MixedModes modes = new MixedModes();
     private final transient ObjectProvider<LockClient> locks;
     private transient Environment environment = new StandardEnvironment();
     private transient @Nullable ConfigurableListableBeanFactory beans;
@@ -125,6 +126,7 @@ final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
         if (!found.isEmpty()) {
             UnproxiedCalls.refuseCallbacks(found, type, beanName, beans());
             UnproxiedCalls.refuseFrozenAsync(found, bean);
+            found.forEach(modes::add);
             locked = found.get(0).method();
             if (started) {
                 requireLocks();

@@ -2,6 +2,8 @@ package io.coordkit.spring.internal.locked;
 
 import io.coordkit.lock.Hold;
 import io.coordkit.spring.Locked;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -54,7 +56,7 @@ record LockedPublishers(LockRequests requests, ThreadHolds holds, BeanFactory be
     }
 
     /** The key of a hold in Reactor's context, by which inner methods enter the lock again. */
-    private record Key(ThreadHolds owner, String name) {}
+    private record Key(ThreadHolds owner, LockKey lock) {}
 
     private final class Subscription {
         private final LockedCall call;
@@ -74,10 +76,10 @@ record LockedPublishers(LockRequests requests, ThreadHolds holds, BeanFactory be
         }
 
         Flux<Object> run(ContextView context) {
-            LockRequests.Request request = context.<Hold>getOrEmpty(new Key(holds, call.name()))
-                    .filter(Hold::isHeld)
-                    .map(outer -> LockRequests.Request.reentered(outer.reenter()))
-                    .orElseGet(() -> requests.acquireAsync(call));
+            LockRequests.Request request = requests.acquireAsync(call, lock -> {
+                Hold outer = context.getOrDefault(new Key(holds, lock), null);
+                return outer != null && outer.isHeld() ? outer : holds.find(lock);
+            });
             return Mono.<Publisher<Object>>create(
                             sink -> request.whenAnswered((hold, failure) -> sink.success(answer(hold, failure))))
                     .flatMapMany(work -> work)
@@ -108,7 +110,7 @@ record LockedPublishers(LockRequests requests, ThreadHolds holds, BeanFactory be
                     .onErrorMap(failure -> Objects.requireNonNull(work.lossOr(failure)))
                     .onErrorResume(failure -> released.then(Mono.error(failure)))
                     .concatWith(released)
-                    .contextWrite(context -> context.put(new Key(holds, call.name()), work.hold()));
+                    .contextWrite(context -> context.putAllMap(entriesOf(work.hold())));
             return Flux.from(subscriber -> {
                 try {
                     locked.subscribe(subscriber);
@@ -116,6 +118,12 @@ record LockedPublishers(LockRequests requests, ThreadHolds holds, BeanFactory be
                     started.complete(work);
                 }
             });
+        }
+
+        private Map<Key, Hold> entriesOf(Hold hold) {
+            Map<Key, Hold> entries = new HashMap<>();
+            call.byKey(hold).forEach((lock, part) -> entries.put(new Key(holds, lock), part));
+            return entries;
         }
 
         /** After a cancellation, this runs when the method's publisher has been cancelled. */

@@ -5,7 +5,6 @@ import io.coordkit.lock.LockLostException;
 import io.coordkit.spring.Locked;
 import io.coordkit.spring.internal.transaction.CallerTransaction;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
@@ -25,19 +24,20 @@ final class ThreadHolds {
 
     /** The outermost hold of each lock. It stays here until the caller's transaction has ended. */
     @SuppressWarnings("ThreadLocalUsage") // each application context has its own locks
-    private final ThreadLocal<Map<String, Hold>> held = ThreadLocal.withInitial(ConcurrentHashMap::new);
+    private final ThreadLocal<Map<LockKey, Hold>> held = ThreadLocal.withInitial(ConcurrentHashMap::new);
     /** The calls that are running, and those whose caller's transaction is about to commit. */
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<Set<Run>> guarded = ThreadLocal.withInitial(ConcurrentHashMap::newKeySet);
 
-    /** Returns whether the current thread has this lock. */
-    boolean has(String name) {
-        return held.get().containsKey(name);
+    /** Returns whether the current thread can re-enter all locks of the call. */
+    boolean covers(LockedCall call) {
+        return call.keys().stream().allMatch(key -> key.coveredBy(this::find) != null);
     }
 
-    /** Returns another hold if the current thread has this lock. */
-    Optional<Hold> reenter(String name) {
-        return Optional.ofNullable(held.get().get(name)).map(Hold::reenter);
+    /** Returns the current thread's hold of this lock, or null. */
+    @Nullable
+    Hold find(LockKey key) {
+        return held.get().get(key);
     }
 
     /**
@@ -48,7 +48,7 @@ final class ThreadHolds {
      */
     @Nullable
     Object run(LockedCall call, Hold given, Runnable afterwards) throws Exception {
-        Map<String, Hold> holds = held.get();
+        Map<LockKey, Hold> holds = held.get();
         Set<Run> runs = guarded.get();
         Run run;
         try {
@@ -57,7 +57,8 @@ final class ThreadHolds {
             afterwards.run();
             throw e;
         }
-        holds.putIfAbsent(call.name(), run.hold);
+        Map<LockKey, Hold> own = call.byKey(run.hold);
+        own.forEach(holds::putIfAbsent);
         runs.add(run);
         try {
             return run.call(given);
@@ -65,7 +66,7 @@ final class ThreadHolds {
             runs.remove(run);
             Runnable release = () -> {
                 runs.remove(run);
-                holds.remove(call.name(), run.hold);
+                own.forEach(holds::remove);
                 run.hold.close();
                 afterwards.run();
             };
