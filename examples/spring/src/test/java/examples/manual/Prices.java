@@ -1,12 +1,13 @@
 package examples.manual;
 
 import io.coordkit.spring.Locked;
+import java.util.List;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Service;
 import org.springframework.transaction.annotation.Transactional;
 
-/** A method and a job that run under locks. The job needs {@code @EnableScheduling} in the application. */
+/** Methods and a job that run under locks. The job needs {@code @EnableScheduling} in the application. */
 @Service
 class Prices {
     private final JdbcTemplate jdbc;
@@ -20,6 +21,12 @@ class Prices {
     public void raise(String sku, long cents) {
         long price = jdbc.queryForObject("SELECT price FROM products WHERE sku = ?", Long.class, sku);
         jdbc.update("UPDATE products SET price = ? WHERE sku = ?", price + cents, sku);
+    }
+
+    @Locked(value = "sku:#{#skus}", each = true)
+    @Transactional
+    public void raiseAll(List<String> skus, long cents) {
+        skus.forEach(sku -> raise(sku, cents));
     }
 
     @Scheduled(cron = "0 0 3 * * *")

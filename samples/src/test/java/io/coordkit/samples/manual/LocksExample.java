@@ -16,6 +16,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.locks.Lock;
 
 /** The code of docs/guides/locks.md. */
 final class LocksExample {
@@ -84,6 +85,17 @@ final class LocksExample {
         }
         try (MultiHold both = locks.multiLock(List.of("sku:4711", "sku:4712")).acquire(wait)) {
             System.out.println(both.token("sku:4711")); // each lock has its own token
+        }
+    }
+
+    static void transfer(LockClient locks) {
+        Lock accounts = locks.multiLock(List.of("account:1", "account:2")).asReentrantLock();
+        accounts.lock();
+        try {
+            FencedLock first = locks.mutex("account:1").asReentrantLock(); // held already; lock() would re-enter it
+            System.out.println("Locked with token " + first.hold().token());
+        } finally {
+            accounts.unlock();
         }
     }
 
