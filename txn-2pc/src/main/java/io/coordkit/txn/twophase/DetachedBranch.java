@@ -108,6 +108,9 @@ record DetachedBranch(
                 return true;
             }
             if (!server.inDoubt(session).contains(xid)) {
+                if (commit && session.dialect().isReadOnly(session)) {
+                    throw XaErrors.readOnly(database.name());
+                }
                 return false;
             }
             if (attempt > 1) { // at first, its own connection may be ending the branch

@@ -40,6 +40,9 @@ import org.slf4j.LoggerFactory;
  * rolled back. If the transaction is undecided and cannot commit any more, the log aborts it. If it can still commit,
  * the branch stays prepared.
  *
+ * <p>A scan fails if the server is read-only, because it may be the old primary after a switchover. The database then
+ * replaces its connections.
+ *
  * <p>A server also lists prepared branches of other applications and other transaction logs. They are never committed
  * or rolled back here. If such a branch is still prepared long after its deadline, and its log has the same name as
  * ours, that log may be lost. A warning then reports the branch.

@@ -56,7 +56,7 @@ final class ParticipantCompletion {
         if (readOnly) {
             return new BranchReply.Done();
         }
-        if (threePhase == null || findPrepared(call).isEmpty()) {
+        if (threePhase == null || findPrepared(call, false).isEmpty()) {
             return new BranchReply.Refused(
                     BranchReply.Code.WRONG_STATE, call + " came, but the branch is not prepared");
         }
@@ -81,8 +81,8 @@ final class ParticipantCompletion {
         return codes.refusal(xid, call).isEmpty();
     }
 
-    private Optional<BranchXid> findPrepared(BranchCall call) {
-        return database.findPrepared(BranchName.of(call)).filter(xid -> isOwn(xid, call));
+    private Optional<BranchXid> findPrepared(BranchCall call, boolean ofPrimary) {
+        return database.findPrepared(BranchName.of(call), ofPrimary).filter(xid -> isOwn(xid, call));
     }
 
     /** Whether the guard table proves that the call's own branch is committed. */
@@ -105,7 +105,7 @@ final class ParticipantCompletion {
                     .filter(branch -> name.equals(BranchName.of(branch.xid())) && !branch.isPrepared())
                     .forEach(database::abort);
         }
-        Optional<BranchXid> prepared = findPrepared(call);
+        Optional<BranchXid> prepared = findPrepared(call, commit && !readOnly);
         if (prepared.isEmpty() && working) {
             throw new TxnException(name + " is still at work and cannot be ended yet", null);
         }

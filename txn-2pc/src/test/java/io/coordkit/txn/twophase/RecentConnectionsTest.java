@@ -1,6 +1,7 @@
 package io.coordkit.txn.twophase;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mysql.cj.jdbc.MysqlXADataSource;
 import io.coordkit.testkit.server.Servers;
@@ -13,7 +14,6 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Instant;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
 import javax.sql.XADataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -47,22 +47,17 @@ class RecentConnectionsTest {
 
     /** Begins a branch and rolls it back. Returns the number of its connection. */
     private long use() {
-        AtomicLong number = new AtomicLong();
-        XaBranch branch = database.begin(
-                connection -> {
-                    number.set(connection);
-                    return BranchXid.of(
-                            "gid",
-                            "1",
-                            Instant.now().plusSeconds(60),
-                            connection,
-                            serial.incrementAndGet(),
-                            "default",
-                            "test/1");
-                },
-                false);
-        database.forget(branch);
-        return number.get();
+        XaBranch branch = begin(false);
+        database.end(branch.xid(), false);
+        return branch.xid().connection();
+    }
+
+    private XaBranch begin(boolean readOnly) {
+        Instant deadline = Instant.now().plusSeconds(60);
+        return database.begin(
+                connection ->
+                        BranchXid.of("gid", "1", deadline, connection, serial.incrementAndGet(), "default", "test/1"),
+                readOnly);
     }
 
     private boolean isUsedWithoutCheck() {
@@ -78,6 +73,17 @@ class RecentConnectionsTest {
                 .as("one use after the other, unless the machine pauses")
                 .isTrue();
         assertThat(use()).isEqualTo(first);
+    }
+
+    @Test
+    void aRejectedWriteInAReadOnlyBranch_isNotTakenForASwitchover() {
+        XaBranch branch = begin(true);
+        assertThatThrownBy(() -> branch.session().update("DELETE FROM coordkit_xa_resource WHERE home = ''"))
+                .hasMessageContaining("READ ONLY");
+
+        database.forget(branch);
+
+        assertThat(use()).isEqualTo(branch.xid().connection());
     }
 
     @Test

@@ -10,7 +10,8 @@ import javax.sql.XADataSource;
 
 /** A data source that runs a task before a connection is opened or reused. */
 final class WatchedSource {
-    private static final Set<String> METHODS = Set.of("getXAConnection", "isValid");
+    /** The check for a read-only server begins with the last one. */
+    private static final Set<String> METHODS = Set.of("getXAConnection", "isValid", "getNetworkTimeout");
 
     private WatchedSource() {}
 

@@ -7,8 +7,8 @@ import java.util.concurrent.ArrayBlockingQueue;
 
 /**
  * Connections to one database that run no branches. They are used for queries, for recovery, and for ending other
- * connections. They are available even if all connections for branches are in use. A few stay open for later tasks.
- * Thread-safe.
+ * connections. They are available even if all connections for branches are in use. A few stay open for later tasks,
+ * and are used again only if their server has not become read-only. Thread-safe.
  */
 public final class ControlConnections implements AutoCloseable {
     private static final int KEPT = 2;
@@ -58,9 +58,14 @@ public final class ControlConnections implements AutoCloseable {
         }
     }
 
+    /** Whether the server of a task's connection is read-only. If it is, the pool for branches is emptied. */
+    public boolean isReadOnly(XaSession connection) throws SQLException {
+        return connector.switchover().isReadOnly(connection);
+    }
+
     private XaSession borrow() throws SQLException {
         for (XaSession kept = idle.poll(); kept != null; kept = idle.poll()) {
-            if (kept.isValid()) {
+            if (connector.switchover().isUsable(kept)) {
                 return kept;
             }
             kept.close();

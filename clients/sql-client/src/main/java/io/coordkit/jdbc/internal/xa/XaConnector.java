@@ -24,6 +24,7 @@ public final class XaConnector {
     private final Duration answerLimit;
     private final Threads threads = Threads.ofOpener();
     private final StatementWatchdog watchdog = new StatementWatchdog(threads);
+    private final SwitchoverWatch switchover;
     private volatile StatementSetting ownWrites = StatementSetting.NONE;
 
     /**
@@ -36,6 +37,7 @@ public final class XaConnector {
         this.database = database;
         this.source = source;
         this.answerLimit = answerLimit;
+        this.switchover = new SwitchoverWatch(database);
     }
 
     /** Work on one connection. */
@@ -111,6 +113,10 @@ public final class XaConnector {
 
     private <T> T bounded(Duration limit, Call<T> call, Consumer<T> late) throws SQLException {
         return BoundedCall.ask(task -> threads.start("coordkit-xa-connect-" + database, task), limit, call, late);
+    }
+
+    SwitchoverWatch switchover() {
+        return switchover;
     }
 
     String database() {

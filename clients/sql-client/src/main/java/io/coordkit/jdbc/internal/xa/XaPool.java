@@ -6,6 +6,8 @@ import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.time.Duration;
 import java.util.Deque;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -15,6 +17,9 @@ import java.util.function.Supplier;
  * The connection pool for the branches of one coordinator or participant in one database. Checks a connection before
  * its next use. The check takes a round trip, so it is left out for a connection that was used a moment ago, if the
  * begin of a branch shows a lost connection as well. After such a loss, all idle connections are checked.
+ *
+ * <p>After a switchover, the pool closes its idle connections at once, and the others when they are given back. See
+ * {@link SwitchoverWatch}.
  *
  * <p>Only a borrower opens or checks connections, and only while it has time left. Commons Pool cannot promise that: it
  * replaces a discarded connection on the thread that discards it. Thread-safe.
@@ -35,6 +40,9 @@ public final class XaPool<C extends XaPool.Member> {
 
     /** The connection that was used last comes first. */
     private final Deque<Idle<C>> idle = new ConcurrentLinkedDeque<>();
+
+    /** The connections that were opened since the last switchover. No others are lent. */
+    private volatile Set<XaSession> current = ConcurrentHashMap.newKeySet();
 
     /** When a connection was last found to be unusable. */
     private volatile long lastLoss = System.nanoTime();
@@ -61,6 +69,7 @@ public final class XaPool<C extends XaPool.Member> {
         this.maxConnections = maxConnections;
         this.maxWait = maxWait;
         this.permits = new Semaphore(maxConnections);
+        connector.switchover().onSwitchover(this::replaceAll);
     }
 
     /**
@@ -122,12 +131,24 @@ public final class XaPool<C extends XaPool.Member> {
             }
             Idle<C> next = idle.pollFirst();
             if (next == null) {
-                return connector.connect(left, setUp);
-            } else if (isFresh(next) || next.connection().session().isValid()) {
+                return connect(left);
+            } else if (isCurrent(next.connection())
+                    && (isFresh(next) || next.connection().session().isValid())) {
                 return next.connection();
             }
-            next.connection().session().close();
+            close(next.connection());
         }
+    }
+
+    private C connect(Duration timeLeft) throws SQLException {
+        Set<XaSession> before = current; // a switchover may be noticed during the login
+        C connection = connector.connect(timeLeft, setUp);
+        before.add(connection.session());
+        return connection;
+    }
+
+    private boolean isCurrent(C connection) {
+        return current.contains(connection.session());
     }
 
     private boolean isFresh(Idle<C> next) {
@@ -137,6 +158,10 @@ public final class XaPool<C extends XaPool.Member> {
     }
 
     public void giveBack(C connection) {
+        if (!isCurrent(connection)) {
+            discard(connection);
+            return;
+        }
         idle.addFirst(new Idle<>(connection, System.nanoTime()));
         permits.release();
         if (isClosed) {
@@ -144,11 +169,26 @@ public final class XaPool<C extends XaPool.Member> {
         }
     }
 
+    /** Whether a borrowed connection without a branch works, and its server is not read-only. Takes a round trip. */
+    public boolean isUsable(C connection) {
+        return connector.switchover().isUsable(connection.session());
+    }
+
     /** Closes a connection that must not be used again. */
     public void discard(C connection) {
         lastLoss = System.nanoTime();
-        connection.session().close();
+        close(connection);
         permits.release();
+    }
+
+    private void close(C connection) {
+        current.remove(connection.session());
+        connection.session().close();
+    }
+
+    private void replaceAll() {
+        current = ConcurrentHashMap.newKeySet();
+        closeIdle();
     }
 
     /** Closes idle connections at once. Connections that are in use are closed when they are given back. */
@@ -160,7 +200,7 @@ public final class XaPool<C extends XaPool.Member> {
 
     private void closeIdle() {
         for (Idle<C> next = idle.pollFirst(); next != null; next = idle.pollFirst()) {
-            next.connection().session().close();
+            close(next.connection());
         }
     }
 }

@@ -115,6 +115,11 @@ public final class XaSession extends LimitedStatements implements AutoCloseable 
         isBroken = true;
     }
 
+    /** Whether a setting could not be restored, so that the connection must not be used again. */
+    boolean isBroken() {
+        return isBroken;
+    }
+
     /** Whether the connection can be used again. Takes a round trip. */
     public boolean isValid() {
         try {

@@ -10,6 +10,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import javax.transaction.xa.XAException;
@@ -109,14 +110,19 @@ final class OpenBranches {
                 .collect(Collectors.toUnmodifiableSet());
     }
 
-    /** Rolls back a branch. Does nothing if the branch is prepared, because its transaction may already be decided. */
+    /**
+     * Rolls back a branch. Does nothing if the branch is prepared, because its transaction may already be decided.
+     *
+     * <p>The branch may have failed because its server is no longer the primary. So the server is asked whether it is
+     * read-only. The branch's error cannot tell, because a write in a read-only branch fails in the same way.
+     */
     void forget(XaBranch branch) {
         if (branch.isPrepared()) {
             return;
         }
         try {
             branch.rollback();
-            release(branch);
+            release(branch, pool::isUsable);
         } catch (XAException e) {
             log.debug("{}: its connection is closed, which rolls it back: {}", branch.xid(), XaErrors.reason(e));
             discard(branch);
@@ -147,8 +153,12 @@ final class OpenBranches {
 
     /** Returns the connection of a branch that has ended to the pool. */
     void release(XaBranch branch) {
+        release(branch, connection -> true);
+    }
+
+    private void release(XaBranch branch, Predicate<PooledXa> isUsable) {
         if (open.remove(Key.of(branch), branch)) {
-            if (branch.resetForReuse()) {
+            if (branch.resetForReuse() && isUsable.test(branch.connection())) {
                 pool.giveBack(branch.connection());
             } else {
                 pool.discard(branch.connection());

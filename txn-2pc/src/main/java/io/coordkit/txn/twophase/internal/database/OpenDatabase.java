@@ -289,9 +289,9 @@ public final class OpenDatabase implements BranchEndpoint {
         completion.endInDoubt(xid, commit);
     }
 
-    /** Lists the server's prepared branches. See {@link PreparedBranches#list}. */
+    /** Lists the primary's prepared branches. See {@link PreparedBranches#list}. */
     public List<BranchXid> inDoubt() {
-        return prepared.list();
+        return prepared.list(true);
     }
 
     /**
@@ -299,7 +299,12 @@ public final class OpenDatabase implements BranchEndpoint {
      * process does not have the prepared branch.
      */
     public Optional<BranchXid> findPrepared(BranchName branch) {
-        return Stream.concat(open.prepared().stream(), Stream.of(0).flatMap(any -> inDoubt().stream()))
+        return findPrepared(branch, false);
+    }
+
+    /** @param ofPrimary see {@link PreparedBranches#list} */
+    public Optional<BranchXid> findPrepared(BranchName branch, boolean ofPrimary) {
+        return Stream.concat(open.prepared().stream(), Stream.of(0).flatMap(any -> prepared.list(ofPrimary).stream()))
                 .filter(xid -> isOurs(xid) && BranchName.of(xid).equals(branch))
                 .findFirst();
     }

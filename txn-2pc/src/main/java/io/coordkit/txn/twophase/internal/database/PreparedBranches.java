@@ -20,7 +20,10 @@ import org.slf4j.LoggerFactory;
  *
  * <p>The answer "no such branch" ({@code XAER_NOTA}) does not prove that a branch has ended. A server also gives this
  * answer while another connection holds the branch. A branch has ended only if the database does not list it any more.
- * Thread-safe.
+ *
+ * <p>After a switchover, the old primary does not list the branches of the new one. So "not listed" proves a commit only
+ * if the same connection then finds the server writable. A rollback needs no proof, because a scan finds its branch
+ * later. Thread-safe.
  */
 final class PreparedBranches {
     private static final Logger log = LoggerFactory.getLogger(PreparedBranches.class);
@@ -50,12 +53,12 @@ final class PreparedBranches {
     /**
      * The prepared branches on the server, of all coordinators and participants.
      *
-     * @throws TxnException if the database does not answer
+     * @param ofPrimary whether the caller takes a missing branch for committed or ended
+     * @throws TxnException if the database does not answer, or if {@code ofPrimary} is set and the server is read-only
      */
-    List<BranchXid> list() {
-        XaServer server = registration.server();
+    List<BranchXid> list(boolean ofPrimary) {
         try {
-            List<BranchXid> listed = connections.run(server::inDoubt);
+            List<BranchXid> listed = connections.run(free -> list(free, ofPrimary));
             heldElsewhere.retainAll(listed);
             return listed;
         } catch (SQLException | XAException e) {
@@ -64,9 +67,17 @@ final class PreparedBranches {
         }
     }
 
+    private List<BranchXid> list(XaSession free, boolean ofPrimary) throws SQLException, XAException {
+        List<BranchXid> listed = registration.server().inDoubt(free);
+        if (ofPrimary && connections.isReadOnly(free) && !registration.names().acceptsWrites(free)) {
+            throw XaErrors.readOnly(database);
+        }
+        return listed;
+    }
+
     /** @throws TxnException if the database does not answer */
     boolean contains(BranchXid xid) {
-        return list().contains(xid);
+        return list(false).contains(xid);
     }
 
     /**
@@ -101,7 +112,7 @@ final class PreparedBranches {
                     heldElsewhere.remove(xid);
                     return new BranchReply.Done();
                 }
-                if (!server.inDoubt(free).contains(xid)) {
+                if (!list(free, commit).contains(xid)) {
                     heldElsewhere.remove(xid);
                     if (commit) {
                         registration.awaitReplicated(free);

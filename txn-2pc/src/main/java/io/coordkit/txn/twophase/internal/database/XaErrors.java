@@ -104,6 +104,14 @@ public final class XaErrors {
                 "Database '" + database + "' did not answer the " + call + " of " + xid + ": " + reason(e), e);
     }
 
+    /** The exception for a server that may be a replica or an old primary, and may therefore lack prepared branches. */
+    public static TxnException readOnly(String database) {
+        return new TxnException(
+                "The server of database '" + database + "' is read-only, so it cannot tell which branches have ended."
+                        + " Make the database's address lead to the primary",
+                null);
+    }
+
     /** The database's message without secrets, for logs and exceptions. */
     public static String reason(Exception e) {
         String message = SecretMasking.hide(String.valueOf(e.getMessage()));
