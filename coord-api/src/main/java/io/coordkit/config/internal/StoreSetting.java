@@ -29,6 +29,10 @@ public final class StoreSetting {
     public static final Setting<Boolean> EVICTION_ALLOWED = TABLE.flag("eviction-allowed", false)
             .help("Redis: accept a server that may evict locks. An evicted lock can have two holders until the"
                     + " first one's next renewal.");
+    public static final Setting<Integer> REPLICA_ACKS = TABLE.number("replica-acks", 0)
+            .byDefault(0)
+            .help("Redis: how many replicas must [acknowledge](lock-stores.md#replica-acknowledgement) each grant,"
+                    + " lease and renewal, so that a failover keeps the lock. Set it in all processes.");
     public static final Setting<Duration> MAX_TTL = TABLE.duration("max-ttl", "30s", "100ms", "1d")
             .help("Redlock: the longest `ttl` or lease. Set the same value for all clients. A restarted server"
                     + " grants no locks for this time.");

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.coordkit.ConfigurationException;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
+import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.testkit.server.RedisSentinels;
 import io.coordkit.testkit.server.Servers;
 import java.net.URI;
@@ -30,12 +31,16 @@ class RedisTopologiesTest {
         return URI.create(uri).getAuthority();
     }
 
-    private static void assertLocks(String address, String... properties) throws InterruptedException {
-        try (ConfigurableApplicationContext application = new SpringApplicationBuilder(Application.class)
+    private static ConfigurableApplicationContext start(String... properties) {
+        return new SpringApplicationBuilder(Application.class)
                 .web(WebApplicationType.NONE)
                 .properties(Libraries.only(), "coordkit.locks.uri=app:redis", "coordkit.key-prefix=shop")
                 .properties(properties)
-                .run()) {
+                .run();
+    }
+
+    private static void assertLocks(String address, String... properties) throws InterruptedException {
+        try (ConfigurableApplicationContext application = start(properties)) {
             LockClient locks = application.getBean(LockClient.class);
             assertThat(locks.guarantees().backend()).isEqualTo("redis");
             assertThat(application.getBean(CoordkitParts.class).stores().all())
@@ -64,6 +69,19 @@ class RedisTopologiesTest {
                 "redis\\+cluster://[^/]+",
                 "spring.data.redis.cluster.nodes="
                         + nodes(Servers.shared().redisCluster().uri()));
+    }
+
+    @Test
+    void replicaAcks_needThatManyReplicas() throws Exception {
+        String address = "redis\\+cluster://[^/]+";
+        String nodes = "spring.data.redis.cluster.nodes="
+                + nodes(Servers.shared().redisCluster().uri());
+        assertLocks(address, nodes, "coordkit.locks.replica-acks=1");
+
+        try (ConfigurableApplicationContext application = start(nodes, "coordkit.locks.replica-acks=2")) {
+            assertThatThrownBy(application.getBean(LockClient.class).mutex("sku:4712")::tryAcquire)
+                    .isInstanceOf(LockUnreachableException.class);
+        }
     }
 
     /** Such a list does not tell which server is the primary, and Lettuce does not notice when another one takes over. */

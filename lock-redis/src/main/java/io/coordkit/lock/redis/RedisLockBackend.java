@@ -10,6 +10,7 @@ import io.coordkit.lock.spi.ClientNames;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.ReadWriteBackend;
 import io.coordkit.lock.spi.Renewal;
+import io.coordkit.redis.internal.AcknowledgedCalls.Result;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.internal.RedisScript;
 import java.time.Duration;
@@ -37,8 +38,10 @@ final class RedisLockBackend implements LockBackend {
 
     private final RedisConnection redis;
     private final Runnable onClose;
-    private final RedisScript request = RedisScript.load(RedisLockBackend.class, "next-grant", "request");
-    private final RedisScript renew = RedisScript.load(RedisLockBackend.class, "renew");
+    private final ReplicaAcks acks;
+    private final RedisScript request;
+    private final RedisScript renew;
+    private final RedisScript acknowledgedKeep;
     private final RedisScript keep = RedisScript.load(RedisLockBackend.class, "keep");
     private final RedisScript abandon = RedisScript.load(RedisLockBackend.class, "next-grant", "abandon");
     private final String client = ClientNames.next();
@@ -47,14 +50,19 @@ final class RedisLockBackend implements LockBackend {
     private final RedisReleases releases;
     private final RedisHandOvers handOvers = new RedisHandOvers();
     private final RedisRenewals renewals = new RedisRenewals(this);
-    private final RedisReadWriteLocks readWrite = new RedisReadWriteLocks(this);
+    private final RedisReadWriteLocks readWrite;
     private final Executor scans = Threads.ofOpener().perTask("coordkit-redis-scan");
     private final LockGuarantees guarantees;
     private final int maxSkipped;
 
-    private RedisLockBackend(RedisConnection redis, Runnable onClose) {
+    private RedisLockBackend(RedisConnection redis, Runnable onClose, ReplicaAcks acks) {
         this.redis = redis;
         this.onClose = onClose;
+        this.acks = acks;
+        this.request = acks.load("next-grant", "request");
+        this.renew = acks.load("renew");
+        this.acknowledgedKeep = acks.load("keep");
+        this.readWrite = new RedisReadWriteLocks(this, acks);
         this.wakeups = new RedisWakeups(redis, client);
         this.releases = new RedisReleases(redis.keepsOrder(), this::abandon);
         boolean exact = redis.subscribesAtPrimaries();
@@ -67,10 +75,21 @@ final class RedisLockBackend implements LockBackend {
         this.guarantees = new LockGuarantees("redis", promised);
     }
 
-    /** Checks the Redis servers, then returns a backend that uses this connection. */
     static RedisLockBackend over(RedisConnection redis, Runnable onClose, boolean evictionAllowed) {
+        return over(redis, onClose, evictionAllowed, 0);
+    }
+
+    /** Checks the Redis servers, then returns a backend that uses this connection. */
+    static RedisLockBackend over(RedisConnection redis, Runnable onClose, boolean evictionAllowed, int replicaAcks) {
         RedisServerCheck.require(redis, evictionAllowed);
-        return new RedisLockBackend(redis, onClose);
+        ReplicaAcks acks = new ReplicaAcks(redis, replicaAcks);
+        try {
+            acks.checkServer();
+            return new RedisLockBackend(redis, onClose, acks);
+        } catch (RuntimeException e) {
+            acks.close();
+            throw e;
+        }
     }
 
     @Override
@@ -96,6 +115,10 @@ final class RedisLockBackend implements LockBackend {
         return script.run(redis, keys, arguments);
     }
 
+    ReplicaAcks acks() {
+        return acks;
+    }
+
     RedisWakeups wakeups() {
         return wakeups;
     }
@@ -104,20 +127,25 @@ final class RedisLockBackend implements LockBackend {
         return handOvers;
     }
 
-    CompletionStage<List<Object>> request(RedisKeys keys, List<String> arguments) {
+    CompletionStage<Result> request(RedisKeys keys, List<String> arguments) {
         return handOvers.after(
-                keys.lock(), () -> run(request, List.of(keys.lock(), keys.highWater(), keys.queue()), arguments));
+                keys.lock(), () -> acks.run(request, List.of(keys.lock(), keys.highWater(), keys.queue()), arguments));
     }
 
     /**
      * Sets the lease of a mutex, unless Redis has already carried out a call with this number or a higher one.
      *
      * @param holder the id of the lock request and its grant
+     * @param prolongs whether a failover that loses this call could end the lock too early
      */
-    CompletionStage<Renewal> keep(RedisKeys keys, String holder, long number, Duration time) {
+    CompletionStage<Renewal> keep(RedisKeys keys, String holder, long number, Duration time, boolean prolongs) {
         String millis = Long.toString(Math.max(1, time.toMillis()));
-        return run(keep, List.of(keys.lock()), List.of(holder, Long.toString(number), millis))
-                .thenApply(reply -> RedisRenewals.renewal(reply.get(0), time));
+        List<String> lock = List.of(keys.lock());
+        List<String> arguments = List.of(holder, Long.toString(number), millis);
+        return prolongs
+                ? acks.run(acknowledgedKeep, lock, arguments)
+                        .thenApply(result -> RedisRenewals.renewal(result, 0, time))
+                : run(keep, lock, arguments).thenApply(reply -> RedisRenewals.renewal(reply.get(0), time));
     }
 
     /**
@@ -149,9 +177,10 @@ final class RedisLockBackend implements LockBackend {
         return run(abandon, keys, arguments).thenApply(wakeups::checkRights);
     }
 
+    /** Requests that wait for replicas have their own connection, and could overtake a release. */
     @Override
     public boolean keepsOrder() {
-        return redis.keepsOrder();
+        return redis.keepsOrder() && !acks.areRequired();
     }
 
     @Override
@@ -172,6 +201,7 @@ final class RedisLockBackend implements LockBackend {
     @Override
     public void close() {
         wakeups.close();
+        acks.close();
         onClose.run();
     }
 }

@@ -20,11 +20,16 @@ final class RedisLockOpener {
     private RedisLockOpener() {}
 
     static RedisLockBackend open(RedisAddress address, Settings settings, boolean evictionAllowed) {
+        return open(address, settings, evictionAllowed, 0);
+    }
+
+    static RedisLockBackend open(RedisAddress address, Settings settings, boolean evictionAllowed, int replicaAcks) {
         KeyPrefix prefix = KeyPrefix.of(settings, "");
         RedisConnection redis =
                 connect(address.withLogin(settings, ""), ConnectionOptions.of(LIMITS, address, settings, ""));
         try {
-            return RedisLockBackend.over(PrefixedConnection.of(redis, prefix), redis::close, evictionAllowed);
+            return RedisLockBackend.over(
+                    PrefixedConnection.of(redis, prefix), redis::close, evictionAllowed, replicaAcks);
         } catch (BackendUnreachableException e) {
             redis.close();
             throw new BackendUnreachableException(address + ": " + e.getMessage(), e.getCause());

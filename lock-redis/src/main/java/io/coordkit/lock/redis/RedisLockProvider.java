@@ -29,23 +29,27 @@ public final class RedisLockProvider implements LockBackendProvider {
 
     @Override
     public LockBackend open(URI uri, Settings settings) {
+        boolean readOnly = settings.context().isReadOnly();
+        int replicaAcks = StoreSetting.REPLICA_ACKS.get(settings);
         return RedisLockOpener.open(
                 RedisAddress.of(uri),
                 settings,
-                StoreSetting.EVICTION_ALLOWED.get(settings)
-                        || settings.context().isReadOnly());
+                StoreSetting.EVICTION_ALLOWED.get(settings) || readOnly,
+                readOnly ? 0 : replicaAcks);
     }
 
     @Override
     public Optional<LockBackend> using(Object client, Settings settings) {
         boolean evictionAllowed = StoreSetting.EVICTION_ALLOWED.get(settings);
+        int replicaAcks = StoreSetting.REPLICA_ACKS.get(settings);
         KeyPrefix prefix = KeyPrefix.of(settings, "");
-        return RedisClients.using(client).map(redis -> over(PrefixedConnection.of(redis, prefix), evictionAllowed));
+        return RedisClients.using(client)
+                .map(redis -> over(PrefixedConnection.of(redis, prefix), evictionAllowed, replicaAcks));
     }
 
-    private static LockBackend over(RedisConnection redis, boolean evictionAllowed) {
+    private static LockBackend over(RedisConnection redis, boolean evictionAllowed, int replicaAcks) {
         try {
-            return RedisLockBackend.over(redis, redis::close, evictionAllowed);
+            return RedisLockBackend.over(redis, redis::close, evictionAllowed, replicaAcks);
         } catch (RuntimeException e) {
             redis.close();
             throw e;

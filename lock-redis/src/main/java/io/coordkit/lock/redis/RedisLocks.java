@@ -1,6 +1,7 @@
 package io.coordkit.lock.redis;
 
 import io.coordkit.config.Settings;
+import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.LockRuntime;
@@ -43,9 +44,11 @@ import org.redisson.api.RedissonClient;
  *
  * <p>Two clients can hold the same lock after a failover. Redis replicates asynchronously, so a lock can be lost with
  * its primary and then be granted again. The first holder learns this at its next renewal, at most a third of the TTL
- * later. Until then, only fencing tokens protect writes.
+ * later. Until then, only fencing tokens protect writes. With the setting or argument {@code replica-acks}, a
+ * lock counts only when that many replicas have it. {@code docs/reference/lock-stores.md} describes the cost, and the
+ * failovers that can still lose a lock.
  *
- * <p>A primary that is cut off from all its replicas continues to grant locks. The Redis setting
+ * <p>By default, a primary that is cut off from all its replicas continues to grant locks. The Redis setting
  * {@code min-replicas-to-write} limits for how long, but it prevents no other case. Do not let a primary without
  * persistence restart before the sentinels or the cluster notice its failure. Otherwise its replicas copy the empty
  * data set, and all locks are lost.
@@ -121,7 +124,18 @@ public final class RedisLocks {
      *     NameMapper changes the end of a name
      */
     public static LockClient using(RedissonClient redisson, RedisLockOptions options, CoordObserver observer) {
-        return create(RedissonConnection.using(redisson), options, observer);
+        return using(redisson, options, 0, observer);
+    }
+
+    /**
+     * As {@link #using(RedissonClient, RedisLockOptions, CoordObserver)}, with replica acknowledgement.
+     *
+     * @param replicaAcks how many replicas must acknowledge each grant, lease and renewal; 0 or greater
+     * @throws io.coordkit.ConfigurationException also if replicas must acknowledge, and the client is a wrapper
+     */
+    public static LockClient using(
+            RedissonClient redisson, RedisLockOptions options, int replicaAcks, CoordObserver observer) {
+        return create(RedissonConnection.using(redisson), options, replicaAcks, observer);
     }
 
     /** Creates a lock client that uses a connection of the caller, with default options. */
@@ -137,12 +151,23 @@ public final class RedisLocks {
      * @throws io.coordkit.ConfigurationException if Redis is older than 6.2 or may evict locks
      */
     public static LockClient on(RedisAccess redis, RedisLockOptions options, CoordObserver observer) {
-        return create(RedisConnection.of(redis), options, observer);
+        return on(redis, options, 0, observer);
     }
 
-    private static LockClient create(RedisConnection redis, RedisLockOptions options, CoordObserver observer) {
+    /**
+     * As {@link #on(RedisAccess, RedisLockOptions, CoordObserver)}, with replica acknowledgement.
+     *
+     * @param replicaAcks how many replicas must acknowledge each grant, lease and renewal; 0 or greater
+     */
+    public static LockClient on(RedisAccess redis, RedisLockOptions options, int replicaAcks, CoordObserver observer) {
+        return create(RedisConnection.of(redis), options, replicaAcks, observer);
+    }
+
+    private static LockClient create(
+            RedisConnection redis, RedisLockOptions options, int replicaAcks, CoordObserver observer) {
+        StoreSetting.REPLICA_ACKS.check(replicaAcks);
         return Locks.on(
-                RedisLockBackend.over(redis, () -> {}, options.evictionAllowed()),
+                RedisLockBackend.over(redis, () -> {}, options.evictionAllowed(), replicaAcks),
                 options.locks(),
                 LockRuntime.standard(observer));
     }
@@ -165,8 +190,18 @@ public final class RedisLocks {
      * @throws io.coordkit.BackendUnreachableException if Redis does not answer, or refuses the user or the connection
      */
     public static LockClient connect(String uri, RedisLockOptions options, CoordObserver observer) {
+        return connect(uri, options, 0, observer);
+    }
+
+    /**
+     * As {@link #connect(String, RedisLockOptions, CoordObserver)}, with replica acknowledgement.
+     *
+     * @param replicaAcks how many replicas must acknowledge each grant, lease and renewal; 0 or greater
+     */
+    public static LockClient connect(String uri, RedisLockOptions options, int replicaAcks, CoordObserver observer) {
+        StoreSetting.REPLICA_ACKS.check(replicaAcks);
         return Locks.on(
-                RedisLockOpener.open(RedisAddress.parse(uri), Settings.NONE, options.evictionAllowed()),
+                RedisLockOpener.open(RedisAddress.parse(uri), Settings.NONE, options.evictionAllowed(), replicaAcks),
                 options.locks(),
                 LockRuntime.standard(observer));
     }

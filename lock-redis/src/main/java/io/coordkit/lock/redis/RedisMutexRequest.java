@@ -6,6 +6,7 @@ import io.coordkit.redis.internal.RedisScript;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
@@ -16,12 +17,16 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>When the holder releases the mutex, the script gives it to the first waiting request and publishes a message. So
  * the waiter has the lock as soon as it receives the message, without another call to Redis. The waiter may be dead.
  * Therefore the lock is given only for the time until the waiter's entry in the queue would have expired. Dead waiters
- * delay the others by at most one TTL in total.
+ * delay the others by at most one TTL in total. If replicas must acknowledge grants, the message only wakes the waiter,
+ * whose next call confirms the grant.
  */
 final class RedisMutexRequest extends RedisRequest {
     private volatile boolean maybeQueued;
     /** The number of the latest call of {@link #keepFor}. */
     private final AtomicLong leaseCalls = new AtomicLong();
+
+    /** Until this {@link System#nanoTime}, the lease lasts whichever of its calls a failover loses. */
+    private volatile OptionalLong safeUntil = OptionalLong.empty();
 
     private volatile boolean behindOthers;
     /** Whether this request has ever waited for another client. */
@@ -68,7 +73,9 @@ final class RedisMutexRequest extends RedisRequest {
         long grant = given.getAndSet(0);
         Duration left = Duration.ofNanos(queuedUntil - System.nanoTime());
         // The remaining time must be long enough for a renewal, even if Redis is unavailable for a moment.
-        if (grant > holdersGrant && left.compareTo(ttl().dividedBy(2)) > 0) {
+        if (grant > holdersGrant
+                && left.compareTo(ttl().dividedBy(2)) > 0
+                && !backend.acks().areRequired()) {
             backend.wakeups().remove(this);
             maybeQueued = false; // the release that gave the lock has removed this request from the queue
             return CompletableFuture.completedStage(granted(grant, left));
@@ -84,10 +91,12 @@ final class RedisMutexRequest extends RedisRequest {
     private CompletionStage<Answer> ask(boolean waits) {
         String wasQueued = maybeQueued ? "1" : "0";
         maybeQueued |= waits;
-        backend.wakeups().add(this); // before the call, because the wake-up may arrive before the answer
+        safeUntil = OptionalLong.empty();
         long sentAt = System.nanoTime();
-        return backend.request(keys(), List.of(id(), Long.toString(ttl().toMillis()), wasQueued, waits ? "1" : "0"))
-                .thenApply(reply -> {
+        return runRequest(
+                () -> backend.request(
+                        keys(), List.of(id(), Long.toString(ttl().toMillis()), wasQueued, waits ? "1" : "0")),
+                reply -> {
                     behindOthers = reply.size() > 2 && number(reply, 4) == 1;
                     if (behindOthers) {
                         contended = true;
@@ -112,15 +121,26 @@ final class RedisMutexRequest extends RedisRequest {
         return Long.parseLong(String.valueOf(reply.get(index)));
     }
 
+    /** Shortening a lease does not wait for replicas, because that is how a lease with a minimum time is released. */
     @Override
     public CompletionStage<Renewal> keepFor(Duration time) {
-        return backend.keep(keys(), holder(), leaseCalls.incrementAndGet(), time);
+        long end = System.nanoTime() + time.toNanos();
+        OptionalLong safe = safeUntil;
+        boolean prolongs = safe.isEmpty() || end - safe.getAsLong() > 0;
+        if (!prolongs) {
+            safeUntil = OptionalLong.of(end);
+        }
+        return backend.keep(keys(), holder(), leaseCalls.incrementAndGet(), time, prolongs)
+                .thenApply(renewal -> {
+                    safeUntil = OptionalLong.of(end);
+                    return renewal;
+                });
     }
 
     /** Calls of {@link #keepFor} are numbered from 1, so a call with the number 0 only reads. */
     @Override
     public CompletionStage<Optional<String>> poll() {
-        return backend.keep(keys(), holder(), 0, ttl())
+        return backend.keep(keys(), holder(), 0, ttl(), false)
                 .thenApply(
                         answer -> answer instanceof Renewal.Gone gone ? Optional.of(gone.reason()) : Optional.empty());
     }

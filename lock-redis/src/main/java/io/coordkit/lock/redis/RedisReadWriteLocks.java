@@ -3,6 +3,7 @@ package io.coordkit.lock.redis;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.ReadWriteBackend;
+import io.coordkit.redis.internal.AcknowledgedCalls.Result;
 import io.coordkit.redis.internal.RedisScript;
 import java.time.Duration;
 import java.util.List;
@@ -15,13 +16,14 @@ import java.util.concurrent.CompletionStage;
  */
 final class RedisReadWriteLocks implements ReadWriteBackend {
     private final RedisLockBackend backend;
-    private final RedisScript request =
-            RedisScript.load(RedisReadWriteLocks.class, "next-grant", "share-remove", "share-request");
-    private final RedisScript renew = RedisScript.load(RedisReadWriteLocks.class, "share-renew");
+    private final RedisScript request;
+    private final RedisScript renew;
     private final RedisScript abandon = RedisScript.load(RedisReadWriteLocks.class, "share-remove", "share-abandon");
 
-    RedisReadWriteLocks(RedisLockBackend backend) {
+    RedisReadWriteLocks(RedisLockBackend backend, ReplicaAcks acks) {
         this.backend = backend;
+        this.request = acks.load("next-grant", "share-remove", "share-request");
+        this.renew = acks.load("share-renew");
     }
 
     @Override
@@ -58,9 +60,12 @@ final class RedisReadWriteLocks implements ReadWriteBackend {
 
         @Override
         public CompletionStage<Answer> request() {
-            backend.wakeups().add(this); // before the call, because the wake-up may arrive before the answer
+            return runRequest(this::send, this::answer);
+        }
+
+        private CompletionStage<Result> send() {
             List<String> arguments = List.of(id(), Long.toString(ttl().toMillis()), access == Access.WRITE ? "w" : "r");
-            return backend.run(request, keys().sharedAndHighWater(), arguments).thenApply(this::answer);
+            return backend.acks().run(request, keys().sharedAndHighWater(), arguments);
         }
 
         @Override

@@ -1,7 +1,9 @@
 package io.coordkit.lock.redis;
 
+import io.coordkit.BackendUnreachableException;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.Renewal;
+import io.coordkit.redis.internal.AcknowledgedCalls.Result;
 import io.coordkit.redis.internal.RedisScript;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +58,7 @@ final class RedisRenewals {
             keys.addAll(request.renewalKeys());
             arguments.add(request.holder());
         });
-        var unused = backend.run(group.renewal(), keys, arguments).whenComplete((answers, failure) -> {
+        var unused = backend.acks().run(group.renewal(), keys, arguments).whenComplete((result, failure) -> {
             for (int i = 0; i < batch.size(); i++) {
                 CompletableFuture<Renewal> promise = promises.get(batch.get(i));
                 if (promise == null) {
@@ -64,11 +66,28 @@ final class RedisRenewals {
                 }
                 if (failure != null) {
                     promise.completeExceptionally(failure);
-                } else {
-                    promise.complete(renewal(answers.get(i), ttl));
+                    continue;
+                }
+                try {
+                    promise.complete(renewal(result, i, ttl));
+                } catch (BackendUnreachableException e) {
+                    promise.completeExceptionally(e);
                 }
             }
         });
+    }
+
+    /**
+     * Converts one answer of a script. A loss needs no acknowledgement.
+     *
+     * @throws BackendUnreachableException if the primary has prolonged the lock, but too few replicas have
+     */
+    static Renewal renewal(Result result, int index, Duration ttl) {
+        Renewal renewal = renewal(result.reply().get(index), ttl);
+        if (renewal instanceof Renewal.Extended && result.unacknowledged().isPresent()) {
+            throw ReplicaAcks.failure(result.unacknowledged().get());
+        }
+        return renewal;
     }
 
     /** Converts the answer of a script that renews a lock or sets its lease. */

@@ -2,17 +2,26 @@ package io.coordkit.lock.redis;
 
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
+import io.coordkit.redis.internal.AcknowledgedCalls.Result;
 import io.coordkit.redis.internal.RedisScript;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Function;
+import java.util.function.Supplier;
 
 /** The common part of requests for mutexes and for read-write locks on Redis. Thread-safe. */
 abstract class RedisRequest implements Candidacy {
     final RedisLockBackend backend;
     private final RedisKeys keys;
-    private final String id;
     private final Duration ttl;
     private final Runnable wake;
+
+    private volatile String id;
+    /** Whether Redis may hold a grant for this id that the replicas have not acknowledged. */
+    private volatile boolean mustRelease;
 
     /** The grant of the latest answer, or 0 if that answer was not a grant. */
     private volatile long grant;
@@ -69,6 +78,45 @@ abstract class RedisRequest implements Candidacy {
     }
 
     /**
+     * Sends the request. A grant that the replicas do not acknowledge is released, and the call fails.
+     *
+     * <p>A release names only the id, and a copy of it can arrive late. So the request continues under a new id, as
+     * soon as Redis has answered the release.
+     *
+     * @param send runs the script with the current {@link #id}
+     * @param convert turns the script's reply into the answer
+     */
+    final CompletionStage<Answer> runRequest(
+            Supplier<CompletionStage<Result>> send, Function<List<Object>, Answer> convert) {
+        if (mustRelease) {
+            return releaseAndRename().thenCompose(released -> runRequest(send, convert));
+        }
+        backend.wakeups().add(this); // before the call, because the wake-up may arrive before the answer
+        return send.get().thenCompose(result -> {
+            Optional<String> unacknowledged = result.unacknowledged();
+            if (unacknowledged.isEmpty() || !isGrant(result.reply())) {
+                return CompletableFuture.completedFuture(convert.apply(result.reply()));
+            }
+            grant = 0;
+            mustRelease = true;
+            return releaseAndRename().handle((released, failure) -> {
+                throw ReplicaAcks.failure(unacknowledged.get());
+            });
+        });
+    }
+
+    private CompletionStage<Void> releaseAndRename() {
+        return abandon().thenRun(() -> {
+            id = backend.nextCandidate();
+            mustRelease = false;
+        });
+    }
+
+    private static boolean isGrant(List<Object> reply) {
+        return ((Number) reply.get(0)).intValue() == 1;
+    }
+
+    /**
      * Converts the reply of a script. The reply is {@code {1, grant}} if the request got the lock. Otherwise it is
      * {@code {0, ms}}, the time until the lock's holder or the request ahead counts as dead.
      *
@@ -77,7 +125,7 @@ abstract class RedisRequest implements Candidacy {
      */
     final Answer answer(List<Object> reply) {
         long number = Long.parseLong(String.valueOf(reply.get(1)));
-        if (((Number) reply.get(0)).intValue() == 1) {
+        if (isGrant(reply)) {
             backend.wakeups().remove(this);
             return granted(number, ttl);
         }

@@ -14,6 +14,10 @@ class RedissonFailoverTest extends RedisFailoverCases {
 
     @Override
     Application application(RedisAddress address) {
+        return open(address);
+    }
+
+    static Application open(RedisAddress address) {
         Config config = new Config().setThreads(2).setNettyThreads(2);
         String[] uris = address.uris().toArray(String[]::new);
         BaseConfig<?> servers = switch (address.topology()) {

@@ -94,6 +94,11 @@ public final class PrefixedConnection implements RedisConnection {
     }
 
     @Override
+    public DirectAccess direct() {
+        return redis.direct();
+    }
+
+    @Override
     public void close() {
         redis.close();
     }

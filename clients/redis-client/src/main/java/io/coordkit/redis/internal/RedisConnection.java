@@ -1,5 +1,6 @@
 package io.coordkit.redis.internal;
 
+import io.coordkit.ConfigurationException;
 import io.coordkit.redis.RedisAccess;
 import java.util.List;
 import java.util.Optional;
@@ -89,6 +90,16 @@ public interface RedisConnection extends RedisAccess {
 
     /** Returns the URI of the server without user and password, if this is a single server and the URI is known. */
     Optional<String> address();
+
+    /**
+     * Returns the means to open separate connections to primaries.
+     *
+     * @throws ConfigurationException if this client cannot open them
+     */
+    default DirectAccess direct() {
+        throw new ConfigurationException(
+                "replica-acks needs a newer jar of redis-redisson or redis-lettuce. Use one version of all modules");
+    }
 
     /** Returns the connection behind the public type. */
     static RedisConnection of(RedisAccess access) {

@@ -54,6 +54,11 @@ public final class RedisScript {
         return text;
     }
 
+    /** The text or the digest. */
+    String in(ScriptForm form) {
+        return form == ScriptForm.TEXT ? text : digest;
+    }
+
     /** Runs the script on the primary that stores the first key. */
     public CompletionStage<List<Object>> run(RedisConnection redis, List<String> keys, List<String> arguments) {
         return redis.eval(ScriptForm.DIGEST, digest, keys, arguments)

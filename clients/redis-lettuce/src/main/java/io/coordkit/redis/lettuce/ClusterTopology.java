@@ -1,5 +1,6 @@
 package io.coordkit.redis.lettuce;
 
+import io.coordkit.BackendUnreachableException;
 import io.coordkit.internal.logging.Throttle;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.async.RedisScriptingAsyncCommands;
@@ -69,6 +70,30 @@ final class ClusterTopology implements LettuceTopology {
         return cluster.stream()
                 .filter(node -> node.getRole() == RedisInstance.Role.UPSTREAM
                         && !node.getSlots().isEmpty());
+    }
+
+    @Override
+    public String primaryOf(String key) {
+        RedisClusterNode node = client.getPartitions().getPartitionBySlot(SlotHash.getSlot(key));
+        if (node == null) {
+            callFailed(LettuceConnection.CALL_TIMEOUT);
+            throw new BackendUnreachableException("no primary is known for the slot of the key", null);
+        }
+        return node.getUri().getHost() + ":" + node.getUri().getPort();
+    }
+
+    /** Each primary gets a cluster connection of its own, because Lettuce closes those to its nodes only together. */
+    @Override
+    public Separate connectTo(String primary) {
+        int colon = primary.lastIndexOf(':');
+        LazyConnection<StatefulRedisClusterConnection<String, String>> separate =
+                new LazyConnection<>(() -> client.connect(StringCodec.UTF8));
+        return new Separate(
+                separate.get()
+                        .thenCompose(cluster -> cluster.getConnectionAsync(
+                                primary.substring(0, colon), Integer.parseInt(primary.substring(colon + 1))))
+                        .orTimeout(LazyConnection.LIMIT.toNanos(), TimeUnit.NANOSECONDS),
+                separate::replace);
     }
 
     /**

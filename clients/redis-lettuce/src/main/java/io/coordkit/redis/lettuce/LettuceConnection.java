@@ -1,5 +1,6 @@
 package io.coordkit.redis.lettuce;
 
+import io.coordkit.redis.internal.DirectAccess;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.internal.RedisFailure;
 import io.coordkit.redis.internal.RedisInfo;
@@ -67,7 +68,7 @@ final class LettuceConnection implements RedisConnection {
         });
     }
 
-    private CompletableFuture<List<Object>> eval(
+    CompletableFuture<List<Object>> eval(
             RedisScriptingAsyncCommands<String, String> commands,
             ScriptForm form,
             String script,
@@ -84,7 +85,7 @@ final class LettuceConnection implements RedisConnection {
         return answer;
     }
 
-    private <T> CompletionStage<T> converting(CompletableFuture<T> answer) {
+    <T> CompletionStage<T> converting(CompletableFuture<T> answer) {
         return answer.exceptionallyCompose(this::failed);
     }
 
@@ -198,6 +199,11 @@ final class LettuceConnection implements RedisConnection {
     @Override
     public Optional<String> address() {
         return Optional.empty();
+    }
+
+    @Override
+    public DirectAccess direct() {
+        return new LettuceDirectAccess(topology, this);
     }
 
     @Override

@@ -17,6 +17,19 @@ interface LettuceTopology {
     /** Returns a connection to each primary. */
     CompletableFuture<List<StatefulRedisConnection<String, String>>> primaries();
 
+    /** See {@link io.coordkit.redis.internal.DirectAccess#primaryOf}. */
+    String primaryOf(String key);
+
+    /** Begins to open a connection to this primary that no other call uses. */
+    Separate connectTo(String primary);
+
+    /**
+     * A connection that is being opened.
+     *
+     * @param close does not block; must also run if the connection could not be opened
+     */
+    record Separate(CompletableFuture<StatefulRedisConnection<String, String>> connection, Runnable close) {}
+
     /**
      * Returns the name of the node where a channel must be subscribed. It changes when another node takes over, or when
      * the connection was replaced.

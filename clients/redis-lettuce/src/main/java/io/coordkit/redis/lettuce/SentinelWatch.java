@@ -107,6 +107,11 @@ final class SentinelWatch {
         return connection;
     }
 
+    /** Stops following the primary for a connection that is no longer used. */
+    void forget(LazyConnection<?> connection) {
+        followers.removeIf(follower -> follower.connection() == connection);
+    }
+
     /** After a failure, the next question goes to another sentinel. */
     private CompletableFuture<InetSocketAddress> askForPrimary() {
         String name = uri.getSentinelMasterId();

@@ -37,13 +37,19 @@ final class SingleServerTopology implements LettuceTopology {
         this.singleServer = singleServer;
         this.sentinels = sentinels;
         checks.tryPass(); // a new connection needs no check
+        this.calls = toPrimary(client, sentinels);
         if (sentinels == null) {
-            this.calls = new LazyConnection<>(() -> client.connect(StringCodec.UTF8));
             this.subscriptions = new LazyConnection<>(() -> client.connectPubSub(StringCodec.UTF8));
         } else {
-            this.calls = sentinels.toPrimary(uri -> client.connect(StringCodec.UTF8, uri));
             this.subscriptions = sentinels.toPrimary(uri -> client.connectPubSub(StringCodec.UTF8, uri));
         }
+    }
+
+    private static LazyConnection<StatefulRedisConnection<String, String>> toPrimary(
+            RedisClient client, @Nullable SentinelWatch sentinels) {
+        return sentinels == null
+                ? new LazyConnection<>(() -> client.connect(StringCodec.UTF8))
+                : sentinels.toPrimary(uri -> client.connect(StringCodec.UTF8, uri));
     }
 
     @Override
@@ -54,6 +60,22 @@ final class SingleServerTopology implements LettuceTopology {
     @Override
     public CompletableFuture<List<StatefulRedisConnection<String, String>>> primaries() {
         return calls.get().thenApply(List::of);
+    }
+
+    @Override
+    public String primaryOf(String key) {
+        return "primary";
+    }
+
+    @Override
+    public Separate connectTo(String primary) {
+        LazyConnection<StatefulRedisConnection<String, String>> separate = toPrimary(client, sentinels);
+        return new Separate(separate.get(), () -> {
+            separate.replace();
+            if (sentinels != null) {
+                sentinels.forget(separate);
+            }
+        });
     }
 
     @Override

@@ -11,6 +11,10 @@ class RedisLettuceFailoverTest extends RedisFailoverCases {
 
     @Override
     Application application(RedisAddress address) {
+        return open(address);
+    }
+
+    static Application open(RedisAddress address) {
         AbstractRedisClient client = switch (address.topology()) {
             case STANDALONE -> RedisClient.create(address.uris().get(0));
             case CLUSTER -> RedisClusterClient.create(address.uris().get(0));

@@ -1,6 +1,8 @@
 package io.coordkit.redis.redisson.internal;
 
+import io.coordkit.ConfigurationException;
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.redis.internal.DirectAccess;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.internal.RedisFailure;
 import io.coordkit.redis.internal.RedisInfo;
@@ -112,7 +114,7 @@ public final class RedissonConnection implements RedisConnection {
     }
 
     /** Makes a call, and converts its failure. A closed Redisson client throws exceptions instead. */
-    private static <T> CompletionStage<T> converting(Supplier<CompletionStage<T>> call) {
+    static <T> CompletionStage<T> converting(Supplier<CompletionStage<T>> call) {
         CompletionStage<T> answer;
         try {
             answer = call.get();
@@ -252,6 +254,15 @@ public final class RedissonConnection implements RedisConnection {
                         .matcher(redisson.getConfig().useSingleServer().getAddress())
                         .replaceFirst("//"))
                 : Optional.empty();
+    }
+
+    @Override
+    public DirectAccess direct() {
+        if (redisson instanceof Redisson unwrapped) {
+            return new RedissonDirectAccess(unwrapped);
+        }
+        throw new ConfigurationException("replica-acks cannot open its connections through a wrapper of Redisson, "
+                + redisson.getClass().getName() + ". Pass the client that Redisson.create has returned, or a URI");
     }
 
     @Override

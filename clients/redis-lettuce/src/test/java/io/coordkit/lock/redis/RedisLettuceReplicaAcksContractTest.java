@@ -1,0 +1,3 @@
+package io.coordkit.lock.redis;
+
+class RedisLettuceReplicaAcksContractTest extends RedisReplicaAcksContractTest {}

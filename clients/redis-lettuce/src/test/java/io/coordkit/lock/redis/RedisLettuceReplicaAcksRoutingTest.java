@@ -1,0 +1,3 @@
+package io.coordkit.lock.redis;
+
+class RedisLettuceReplicaAcksRoutingTest extends RedisReplicaAcksRoutingTest {}
