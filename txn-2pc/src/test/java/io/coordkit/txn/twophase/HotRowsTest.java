@@ -38,6 +38,8 @@ import org.junit.jupiter.api.Test;
 class HotRowsTest {
     private static final Duration SHORT = Duration.ofSeconds(2);
     private static final CompletionStage<BranchReply> YES = CompletableFuture.completedStage(new BranchReply.Done());
+    private static final CompletionStage<BranchReply> NO_ANSWER =
+            CompletableFuture.failedStage(new IllegalStateException("not yet"));
 
     private final TestShop stock = new TestShop(TestShop.Kind.POSTGRESQL);
     private final Queue<String> calls = new ConcurrentLinkedQueue<>();
@@ -122,20 +124,19 @@ class HotRowsTest {
     void afterARefusal_laterParticipantsAreNotAsked() throws Exception {
         BranchReply no = new BranchReply.Refused(BranchReply.Code.BUSINESS, "sold out");
         TwoPhase coordinator = stock.open(coordinator()
-                .participant("stock", voting(call -> CompletableFuture.completedStage(no)))
+                .participant(
+                        "stock", voting(call -> call.attempt() == 1 ? NO_ANSWER : CompletableFuture.completedStage(no)))
                 .participant("payments", voting(call -> YES)));
 
         assertThat(inOrder(coordinator).awaitPhase2(MAX_WAIT).run(enlisting(List.of("stock", "payments"))))
                 .isInstanceOf(Outcome.Aborted.class);
-        assertThat(calls).containsExactly("TRY 1");
+        assertThat(calls).containsExactly("TRY 1", "TRY 1");
     }
 
     @Test
     void aDatabase_doesNotWaitForItsTurn() throws Exception {
         String prepared = "SELECT gid FROM pg_prepared_xacts WHERE database = current_database()";
-        BranchEndpoint afterDatabase = voting(call -> stock.query(prepared).isEmpty()
-                ? CompletableFuture.failedStage(new IllegalStateException("not yet"))
-                : YES);
+        BranchEndpoint afterDatabase = voting(call -> stock.query(prepared).isEmpty() ? NO_ANSWER : YES);
         TwoPhase coordinator = stock.open(
                 coordinator().database(XaDatabase.of("shop", stock.source())).participant("first", afterDatabase));
 
@@ -151,9 +152,7 @@ class HotRowsTest {
         CompletableFuture<BranchReply> lastPreCommit = new CompletableFuture<>();
         TwoPhase coordinator = stock.open(coordinator().participant("stock", voting(call -> {
             if (call.operation() == Operation.CAN_COMMIT) {
-                return call.branch().equals("1") && call.attempt() == 1
-                        ? CompletableFuture.failedStage(new IllegalStateException("not yet"))
-                        : YES;
+                return call.branch().equals("1") && call.attempt() == 1 ? NO_ANSWER : YES;
             }
             if (call.branch().equals("2")) {
                 lastPreCommit.complete(new BranchReply.Done());
