@@ -21,6 +21,7 @@ final class ReleaseListener {
     /** In a small pool, the client's own requests take the last connection for a moment. */
     private static final Duration EXHAUSTED_AT_MOST = Duration.ofSeconds(1);
 
+    private static final String READ_ONLY = "25006";
     private static final Backoff NEXT_PROBE = Backoff.forFailures(Duration.ofSeconds(10), Duration.ofHours(1));
     private static final Logger log = LoggerFactory.getLogger(ReleaseListener.class);
 
@@ -73,6 +74,7 @@ final class ReleaseListener {
         try (SqlSession session = executor.hold()) {
             long until = System.nanoTime() + executor.longestHold().toNanos();
             try {
+                requirePrimary(session);
                 return !executor.isPoolExhausted() && probe(session) && listen(session, until);
             } catch (SQLException e) {
                 session.failed(e);
@@ -82,6 +84,13 @@ final class ReleaseListener {
             log.debug("{}: listening for released locks failed; waiters poll meanwhile", database.label(), e);
             isProbed = false;
             return false;
+        }
+    }
+
+    /** After a switchover, the old primary may accept a listener, but never notifies it. This failure drops the connection. */
+    private static void requirePrimary(SqlSession session) throws SQLException {
+        if (session.dialect().isReadOnly(session)) {
+            throw new SQLException("The server of the listener's connection is read-only", READ_ONLY);
         }
     }
 

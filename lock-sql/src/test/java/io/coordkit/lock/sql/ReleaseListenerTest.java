@@ -22,6 +22,7 @@ import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.CoordkitServers;
 import io.coordkit.testkit.server.PgBouncer;
 import io.coordkit.testkit.server.PostgreSqlServer;
+import io.coordkit.testkit.server.SqlEndpoint;
 import io.coordkit.testkit.server.UrlDataSource;
 import java.net.URL;
 import java.net.URLClassLoader;
@@ -37,6 +38,7 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.Logger;
 
@@ -233,6 +235,29 @@ class ReleaseListenerTest {
         pool.setMaximumPoolSize(size);
         pool.setLeakDetectionThreshold(after.toMillis());
         return pool;
+    }
+
+    /** The pool gives a thread its last connection again. Its leak detection makes the listener ask every second. */
+    @Test
+    @Tag("topology")
+    void afterASwitchover_theListenerLeavesTheOldPrimary() throws Exception {
+        try (SqlEndpoint endpoint = SqlEndpoint.postgreSql();
+                HikariDataSource pool = reportingLeaks(endpoint.createDatabase("moved"), 10, Duration.ofSeconds(2));
+                LockBackend backend = using(pool)) {
+            Semaphore woken = new Semaphore(0);
+            granted(backend, "a");
+            SqlRequest waiter = (SqlRequest) waiting(backend, "a", woken::release);
+            TestDatabase oldPrimary = new TestDatabase(endpoint.first().jdbcUrl("moved"));
+            TestDatabase newPrimary = new TestDatabase(endpoint.second().jdbcUrl("moved"));
+            Patiently.await("the wake-up", MAX_WAIT.dividedBy(3), () -> {
+                oldPrimary.execute("NOTIFY coordkit_lock, '" + waiter.ticket() + "'");
+                return woken.tryAcquire();
+            });
+
+            endpoint.switchOver();
+
+            Patiently.await("the client listens again", MAX_WAIT.dividedBy(2), () -> newPrimary.count(LISTENERS) == 1);
+        }
     }
 
     @Test

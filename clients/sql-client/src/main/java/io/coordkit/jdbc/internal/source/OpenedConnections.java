@@ -2,6 +2,8 @@ package io.coordkit.jdbc.internal.source;
 
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -14,12 +16,22 @@ import org.slf4j.LoggerFactory;
 final class OpenedConnections {
     private static final Logger log = LoggerFactory.getLogger(OpenedConnections.class);
 
-    private final Set<Connection> all = ConcurrentHashMap.newKeySet();
+    /** Each with the time at which it was opened or last checked. */
+    private final Map<Connection, Long> checked = new ConcurrentHashMap<>();
+
+    private final Set<Connection> all = checked.keySet();
     private volatile boolean hasEnded;
 
     void add(Connection connection) {
-        all.add(connection);
+        checked.put(connection, System.nanoTime());
         all.removeIf(this::isGone);
+    }
+
+    /** Returns true at most once per interval for each connection, and not in its first interval. */
+    boolean isCheckDue(Connection connection, Duration interval) {
+        long now = System.nanoTime();
+        Long last = checked.get(connection);
+        return last != null && now - last >= interval.toNanos() && checked.replace(connection, last, now);
     }
 
     /** Ends the connections that are still open, and all later ones. Does not wait for their server. */

@@ -5,15 +5,21 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.sql.DatabaseStartFailure;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 
 /**
  * A connection pool of Coordkit's own. Whoever opens it closes it. A module that uses this class must depend on
- * HikariCP, which is optional here. Thread-safe.
+ * HikariCP, which is optional here.
+ *
+ * <p>After a switchover, the first rejected write replaces all connections; see {@link #evict}. A process that only reads
+ * would stay with the old primary. So a borrower also checks its connection's server every few seconds. Thread-safe.
  */
 public final class OwnPool extends HikariDataSource implements OwnSource {
     /** After a silent outage, a borrower waits this long for each idle connection in turn. */
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(1);
+
+    private static final Duration CHECK_SERVER_EVERY = Duration.ofSeconds(5);
 
     private final OpenedConnections opened;
 
@@ -46,6 +52,22 @@ public final class OwnPool extends HikariDataSource implements OwnSource {
         } catch (RuntimeException e) { // the pool wraps every failure of the driver
             throw DatabaseStartFailure.of(database, e);
         }
+    }
+
+    @Override
+    public Connection getConnection() throws SQLException {
+        Connection connection = super.getConnection();
+        try {
+            if (!opened.isCheckDue(connection.unwrap(Connection.class), CHECK_SERVER_EVERY)
+                    || !ServerMode.isReadOnly(connection, CHECK_TIMEOUT)) {
+                return connection;
+            }
+            evict(connection, true);
+        } catch (SQLException lost) {
+            // Its failure does not concern the borrower, who gets another one.
+        }
+        evict(connection, false);
+        return super.getConnection();
     }
 
     @Override
