@@ -10,6 +10,9 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * The statements for the lock table in PostgreSQL. They return values of the row that they have written, also if a
@@ -20,6 +23,10 @@ import java.util.Optional;
  * the lock again at once would always be faster. If there are no waiters, nothing is sent, because each notification
  * reaches all clients that listen. It also names the next waiters in the queue. They look at the lock when the
  * reservation ends, because the notified waiter may have died.
+ *
+ * <p>Tickets do not expire, and a dead client may have left many. Each of them would keep the lock reserved in turn. So
+ * a request that takes the lock after an unused reservation empties the queue. The living waiters enter it again at
+ * their next poll; see {@link LockRows.Taken#hasForgotten}.
  *
  * <p>A commit with a notification holds a lock of the whole server. So only a release that does not wait for the disk
  * sends its notification itself. After other statements it is sent separately, or they would wait for each other.
@@ -40,7 +47,8 @@ final class PostgreSqlRows extends LockRows {
                     + " holder = CASE WHEN {own} THEN l.holder WHEN {mayTake} THEN r.id ELSE l.holder END,"
                     + " expires_at = CASE WHEN {mayTake} THEN GREATEST(l.expires_at, r.now + r.ttl)"
                     + " ELSE l.expires_at END,"
-                    + " waiters = CASE WHEN {mayTake} THEN array_remove(l.waiters, r.ticket)"
+                    + " waiters = CASE WHEN {mayTake} AND l.notified <> r.ticket THEN '{}'"
+                    + " WHEN {mayTake} THEN array_remove(l.waiters, r.ticket)"
                     + " WHEN r.ticket = ANY (l.waiters) THEN l.waiters ELSE array_append(l.waiters, r.ticket) END,"
                     + " notified = CASE WHEN {mayTake} THEN NULL ELSE l.notified END"
                     + " FROM (SELECT ? AS id, CAST(? AS BIGINT) AS ticket, CAST(? AS BIGINT) AS ttl, {now} AS now) r"
@@ -82,6 +90,10 @@ final class PostgreSqlRows extends LockRows {
     private static final String RENEW = "WITH unlocked AS MATERIALIZED (SELECT name FROM {table}" + HELD
             + " FOR NO KEY UPDATE SKIP LOCKED) UPDATE {table} l SET expires_at = {now} + ? FROM unlocked"
             + " WHERE l.name = unlocked.name RETURNING l.holder, l.last_grant";
+
+    private static final Logger log = LoggerFactory.getLogger(PostgreSqlRows.class);
+
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     /** False from a failure of {@link #RELEASE_AND_NOTIFY} until a separate notification has succeeded. */
     private volatile boolean canNotify = true;
@@ -152,11 +164,16 @@ final class PostgreSqlRows extends LockRows {
             var unused = sql.first(row -> true, text(RELEASE_AND_NOTIFY), arguments);
             return true;
         } catch (SQLException e) {
-            if (e instanceof SQLTimeoutException || SqlFailureKind.of(e) == SqlFailureKind.LOST_CONNECTION) {
-                throw e;
-            }
+            requireRefusal(e);
             canNotify = false;
             return false;
+        }
+    }
+
+    /** Throws the failure unless the server has answered with it. */
+    private static void requireRefusal(SQLException failure) throws SQLException {
+        if (failure instanceof SQLTimeoutException || SqlFailureKind.of(failure) == SqlFailureKind.LOST_CONNECTION) {
+            throw failure;
         }
     }
 
@@ -177,10 +194,26 @@ final class PostgreSqlRows extends LockRows {
     private boolean runAndNotify(Statements sql, String statement, List<Object> arguments) throws SQLException {
         Optional<String> tickets = sql.first(row -> row.getString(1), text(statement), arguments);
         if (tickets.isPresent() && !tickets.get().isEmpty()) {
-            PostgreSqlNotifications.send(sql, tickets.get());
-            canNotify = true;
+            tryToNotify(sql, tickets.get());
         }
         return tickets.isPresent();
+    }
+
+    /** A refused notification is no failure of the statement before it, which is committed. The waiters also poll. */
+    private void tryToNotify(Statements sql, String tickets) throws SQLException {
+        try {
+            PostgreSqlNotifications.send(sql, tickets);
+            canNotify = true;
+        } catch (SQLException e) {
+            requireRefusal(e);
+            if (!hasWarned.getAndSet(true)) {
+                log.warn(
+                        "PostgreSQL refused to notify the waiters of a lock ({}). They find free locks later, by"
+                                + " polling. Check that the account may execute pg_notify, and that the server's"
+                                + " notification queue is not full",
+                        SqlFailureKind.reason(e));
+            }
+        }
     }
 
     @Override

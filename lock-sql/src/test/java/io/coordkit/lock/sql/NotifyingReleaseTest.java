@@ -12,6 +12,7 @@ import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.LockBackend;
+import io.coordkit.lock.spi.Renewal;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.CoordkitServers;
 import io.coordkit.testkit.server.PgBouncer;
@@ -19,6 +20,7 @@ import io.coordkit.testkit.server.PostgreSqlServer;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -131,6 +133,15 @@ class NotifyingReleaseTest {
                 Patiently.await("the client waits", MAX_WAIT, () -> database.waiters("a") == 1);
                 held.close();
                 assertThat(next).succeedsWithin(MAX_WAIT.dividedBy(4)); // half of the TTL
+            }
+            try (LockBackend backend = watched(pool);
+                    LockClient operator = SqlLocks.using(pool)) {
+                withWaiters(database, backend, "stuck");
+                assertThat(operator.admin().forceReleaseImmediately("stuck", "it hangs"))
+                        .isPresent();
+                assertThat(answer(withWaiters(database, backend, "job").keepFor(Duration.ofSeconds(1))))
+                        .as("a short lease, which wakes the first waiter")
+                        .isInstanceOf(Renewal.Extended.class);
             }
         }
     }

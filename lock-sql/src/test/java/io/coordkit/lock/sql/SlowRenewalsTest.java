@@ -3,16 +3,24 @@ package io.coordkit.lock.sql;
 import static io.coordkit.lock.sql.Requests.answer;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.Renewal;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.CoordkitServers;
 import io.coordkit.testkit.server.Servers;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 @CoordkitServers
 class SlowRenewalsTest {
@@ -38,6 +46,43 @@ class SlowRenewalsTest {
             }
 
             assertThat(renewed).contains(true);
+        }
+    }
+
+    /** The requests never end, and have all their threads, or all connections that the pool can give them. */
+    @ParameterizedTest
+    @ValueSource(ints = {3, 10})
+    void burstOfRequests_doesNotStarveRenewals(int poolSize) throws Exception {
+        CompletableFuture<Void> unblocked = new CompletableFuture<>();
+        AtomicBoolean isBurst = new AtomicBoolean();
+        AtomicInteger blocked = new AtomicInteger();
+        WatchedDataSource slow = new WatchedDataSource(sql -> {
+            if (isBurst.get() && sql.contains("SET last_grant")) {
+                blocked.incrementAndGet();
+                unblocked.join();
+            }
+            return sql;
+        });
+        String url = Servers.shared().mariaDb().createDatabase("burst_" + poolSize);
+        try (HikariDataSource pool = TestDatabase.pool(url, poolSize);
+                LockBackend backend =
+                        new SqlLockBackend(SqlDatabase.open(slow.over(pool), Optional.empty(), () -> {}))) {
+            Candidacy held = Requests.granted(backend, "held");
+            isBurst.set(true);
+            try {
+                for (int i = 0; i < 100; i++) {
+                    var unused =
+                            backend.stand("lock-" + i, Requests.TTL, () -> {}).requestOnce();
+                }
+                Patiently.await(
+                        "the requests have their connections",
+                        Requests.MAX_WAIT,
+                        () -> blocked.get() >= Math.min(poolSize - 1, 5));
+
+                assertThat(answer(backend.renew(List.of(held)).get(0))).isInstanceOf(Renewal.Extended.class);
+            } finally {
+                unblocked.complete(null);
+            }
         }
     }
 }
