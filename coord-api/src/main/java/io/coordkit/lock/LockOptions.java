@@ -13,8 +13,8 @@ import java.time.Duration;
  *     after each release. They also get one if this client has kept the lock for more than one TTL: the lock is then
  *     released and not handed over
  * @param fair true if the waiters of all fair clients get a lock in the order of their requests to the store; default
- *     false. Every waiter then queues in the store, and {@code handOvers} has no effect. The backend must guarantee
- *     {@link LockGuarantee#FAIR}
+ *     false. Every waiter then queues in the store, up to 256 of one client for one lock at a time, and
+ *     {@code handOvers} has no effect. The backend must guarantee {@link LockGuarantee#FAIR}
  */
 public record LockOptions(Duration ttl, int handOvers, boolean fair) {
 

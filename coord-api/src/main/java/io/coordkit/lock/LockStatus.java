@@ -26,8 +26,8 @@ import java.util.Optional;
  *     {@link #leastToken}
  * @param since when the lock was granted; on ZooKeeper, when it was requested
  * @param left the time until the lock expires, if it is not renewed
- * @param waiters the number of lock requests in the store's queue. All waiters of a client share one request, unless
- *     the client is fair
+ * @param waiters the number of lock requests in the store's queue. The waiters of a client share one request if they
+ *     have the same lease or none, unless the client is fair
  * @param revoked true if the lock was released by force, so that its holder cannot renew it
  */
 public record LockStatus(

@@ -11,6 +11,7 @@ import io.coordkit.lock.LockedBody;
 import io.coordkit.lock.MultiLock;
 import io.coordkit.lock.Mutex;
 import io.coordkit.lock.ReadWriteMutex;
+import io.coordkit.lock.WrappedSides;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.function.UnaryOperator;
 
@@ -25,6 +27,7 @@ import java.util.function.UnaryOperator;
 final class BrokenClient implements LockClient {
     private final LockClient client;
     private final LockFault fault;
+    private final AtomicInteger leases = new AtomicInteger();
 
     BrokenClient(LockClient client, LockFault fault) {
         this.client = client;
@@ -52,6 +55,28 @@ final class BrokenClient implements LockClient {
 
     @Override
     public ReadWriteMutex readWrite(String name) {
+        if (fault == LockFault.L85_READERS_AND_WRITERS_IGNORE_THEIR_LEASES) {
+            return WrappedSides.of(client.readWrite(name), side -> new BrokenMutex(side, this::face) {
+                @Override
+                public Mutex withLease(Duration atLeast, Duration atMost) {
+                    return side;
+                }
+            });
+        }
+        if (fault == LockFault.L86_EACH_WAITER_TRIES_THE_STORE_FIRST) {
+            return WrappedSides.of(client.readWrite(name), side -> new BrokenMutex(side, this::face) {
+                @Override
+                public CompletableFuture<Hold> acquireAsync(Duration wait) {
+                    try {
+                        return side.tryAcquire()
+                                .map(CompletableFuture::completedFuture)
+                                .orElseGet(() -> side.acquireAsync(wait));
+                    } catch (InterruptedException e) {
+                        return CompletableFuture.failedFuture(e);
+                    }
+                }
+            });
+        }
         boolean apart = fault == LockFault.L77_EACH_CLIENT_HAS_ITS_OWN_READ_WRITE_LOCK;
         return client.readWrite(apart ? name + System.identityHashCode(this) : name);
     }
@@ -140,7 +165,7 @@ final class BrokenClient implements LockClient {
         }
     }
 
-    private final class BrokenMutex implements Mutex {
+    private class BrokenMutex implements Mutex {
         private final Mutex mutex;
         private final UnaryOperator<Hold> face;
 
@@ -211,6 +236,9 @@ final class BrokenClient implements LockClient {
 
         @Override
         public Mutex withLease(Duration atLeast, Duration atMost) {
+            if (fault == LockFault.L83_EACH_LEASE_HAS_A_QUEUE_OF_ITS_OWN && atMost.equals(LockContract.LONG_TTL)) {
+                return new BrokenMutex(mutex.withLease(atLeast, atMost.plusNanos(leases.incrementAndGet())), face);
+            }
             boolean forced = fault == LockFault.L67_A_LEASE_IS_FORCED_INTO_ITS_RANGE;
             return new BrokenMutex(
                     forced ? mutex.withLease(Duration.ZERO, Duration.ofSeconds(1)) : mutex.withLease(atLeast, atMost),

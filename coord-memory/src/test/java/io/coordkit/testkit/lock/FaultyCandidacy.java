@@ -18,6 +18,7 @@ import java.util.function.Function;
 final class FaultyCandidacy implements Candidacy {
     private static final Duration REST = Duration.ofMillis(40);
     private static final int HONEST_REQUESTS = 50;
+    private static final int LONG_QUEUE = 20;
 
     private final FaultyStore.Lock lock;
     private final LockFault fault;
@@ -68,6 +69,10 @@ final class FaultyCandidacy implements Candidacy {
             long rest = lock.freeAt - System.nanoTime();
             if (isResting() && rest > 0 && lock.holder == null) {
                 return CompletableFuture.completedStage(new Answer.Pending(Duration.ofNanos(rest)));
+            }
+            long reserved = lock.reservedUntil - System.nanoTime();
+            if (reserved > 0) {
+                return CompletableFuture.completedStage(new Answer.Pending(Duration.ofNanos(reserved)));
             }
             return inner.request()
                     .exceptionallyCompose(failure -> fault == LockFault.L30_A_FAILURE_ENDS_THE_ASKING
@@ -174,6 +179,9 @@ final class FaultyCandidacy implements Candidacy {
     private CompletionStage<Void> release() {
         lock.holder = null;
         lock.freeAt = System.nanoTime() + REST.toNanos();
+        if (fault == LockFault.L84_A_LONG_QUEUE_RESERVES_THE_LOCK_FOR_EACH_WAITER && lock.waiting.size() > LONG_QUEUE) {
+            lock.reservedUntil = System.nanoTime() + lock.waiting.remove(0).ttl.toNanos();
+        }
         lock.asleep = fault == LockFault.L12_A_LONE_WAITER_IS_NOT_WOKEN && lock.waiting.size() == 1;
         List<FaultyCandidacy> all = List.copyOf(lock.waiting);
         CompletionStage<Void> done = inner.abandon();

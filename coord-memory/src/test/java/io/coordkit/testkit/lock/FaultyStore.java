@@ -29,6 +29,7 @@ final class FaultyStore {
 
         long highest;
         long freeAt;
+        long reservedUntil = System.nanoTime();
         int requests;
         boolean asleep; // wake-ups are dropped
     }

@@ -12,7 +12,7 @@ enum LockFault {
     L1_GRANTS_A_HELD_LOCK_NOW_AND_THEN("L2"),
     /** Shows wherever tokens are compared. */
     L2_REPEATS_A_TOKEN(
-            "L26", "L29", "L30", "L33", "L42", "L43", "L44", "L47", "L48", "L63", "L65", "L68", "L76", "L78"),
+            "L26", "L29", "L30", "L33", "L42", "L43", "L44", "L47", "L48", "L63", "L65", "L68", "L76", "L78", "L83"),
     /** Shows wherever a hold is entered again. */
     L3_REENTRY_DOES_NOT_COUNT("L72"),
     L4_BUSY_IS_CALLED_UNREACHABLE,
@@ -23,13 +23,14 @@ enum LockFault {
     /** Shows wherever a deadline passes, or has passed. */
     L8_THE_DEADLINE_IS_TOO_LATE("L24", "L30", "L32"),
     /** Shows wherever a client waits for a TTL to pass. */
-    L9_DEAD_HOLDERS_STAY("L24", "L29", "L30", "L45", "L58"),
+    L9_DEAD_HOLDERS_STAY("L24", "L29", "L30", "L45", "L58", "L84"),
     /** Shows wherever a loss has to be noticed. */
     L10_RENEWALS_OF_LOST_LOCKS_SUCCEED("L20", "L21", "L42", "L44", "L47", "L48"),
     /** Shows wherever the old holder of a lost lock closes its hold. */
     L11_RELEASES_WHOEVER_HOLDS("L21", "L48", "L56", "L70", "L75"),
     /** Shows wherever a single remaining waiter must be woken. */
-    L12_A_LONE_WAITER_IS_NOT_WOKEN("L1", "L2", "L25", "L33", "L34", "L41", "L43", "L58", "L60", "L64", "L65", "L75"),
+    L12_A_LONE_WAITER_IS_NOT_WOKEN(
+            "L1", "L2", "L25", "L33", "L34", "L41", "L43", "L58", "L60", "L64", "L65", "L75", "L83", "L84"),
     L13_A_LEAVING_WAITER_KEEPS_ITS_WAKE_UP,
     L14_IGNORES_CASE,
     L15_ACCEPTS_ANY_NAME,
@@ -78,14 +79,14 @@ enum LockFault {
     L48_AN_IMMEDIATE_RELEASE_DOES_NOTHING("L74", "L75"),
     L49_FREE_LOCKS_ARE_HELD_BY_NOBODY("L45", "L47", "L73", "L74", "L75"),
     /** Readers and writers are in two queues. */
-    L50_READERS_DO_NOT_SEE_WRITERS("L51", "L52", "L53", "L54", "L55", "L56", "L73", "L74", "L77", "L82"),
-    L51_EACH_READER_HAS_A_TOKEN_OF_ITS_OWN("L56", "L73"),
+    L50_READERS_DO_NOT_SEE_WRITERS("L51", "L52", "L53", "L54", "L55", "L56", "L73", "L74", "L77", "L82", "L85", "L86"),
+    L51_EACH_READER_HAS_A_TOKEN_OF_ITS_OWN("L56", "L73", "L85"),
     L52_READERS_OVERTAKE_WRITERS("L53", "L54", "L55"),
     /** Shows wherever a reader waits. */
-    L53_A_WAITING_READER_IS_NOT_WOKEN("L50", "L51", "L52", "L55", "L74"),
+    L53_A_WAITING_READER_IS_NOT_WOKEN("L50", "L51", "L52", "L55", "L74", "L85", "L86"),
     L54_DEAD_READERS_STAY,
     /** Shows wherever a writer stops waiting. */
-    L55_A_WRITER_THAT_GIVES_UP_STAYS("L50", "L51", "L56", "L82"),
+    L55_A_WRITER_THAT_GIVES_UP_STAYS("L50", "L51", "L56", "L82", "L85"),
     L56_RENEWALS_OF_LOST_READERS_SUCCEED("L74"),
     L57_ONE_PERMIT_MORE("L58"),
     L58_A_PERMIT_THAT_IS_GIVEN_UP_STAYS("L57"),
@@ -97,7 +98,7 @@ enum LockFault {
     /** Shows wherever a client waits for a lease to end. */
     L63_A_LEASE_NEVER_ENDS("L62"),
     /** Shows wherever a closed lease is acquired again. */
-    L64_A_LEASE_CANNOT_BE_CLOSED_EARLY("L65", "L68", "L75", "L78"),
+    L64_A_LEASE_CANNOT_BE_CLOSED_EARLY("L65", "L68", "L75", "L78", "L83"),
     /** The store gets the same request for an extension. */
     L65_A_CLOSED_HOLD_FREES_THE_LOCK("L66", "L68", "L69", "L70", "L71"),
     L66_A_CLOSED_CLIENT_FREES_ITS_LOCKS,
@@ -113,11 +114,15 @@ enum LockFault {
     L75_POLLS_FIND_NO_LOSS,
     L76_THE_HOLD_OUTLASTS_THE_UNLOCK("L78"),
     /** Shows wherever two clients share a read-write lock. */
-    L77_EACH_CLIENT_HAS_ITS_OWN_READ_WRITE_LOCK("L50", "L51", "L52", "L53", "L54", "L55", "L56", "L73", "L74"),
+    L77_EACH_CLIENT_HAS_ITS_OWN_READ_WRITE_LOCK("L50", "L51", "L52", "L53", "L54", "L55", "L56", "L73", "L74", "L85"),
     L78_LOCK_HIDES_THE_END_OF_A_LEASE,
     L79_UNLOCK_DOES_NOT_WAIT,
     L81_THE_STORE_GETS_ONLY_THE_WAIT,
-    L82_THE_COUNT_STOPS_AT_ONE;
+    L82_THE_COUNT_STOPS_AT_ONE,
+    L83_EACH_LEASE_HAS_A_QUEUE_OF_ITS_OWN,
+    L84_A_LONG_QUEUE_RESERVES_THE_LOCK_FOR_EACH_WAITER,
+    L85_READERS_AND_WRITERS_IGNORE_THEIR_LEASES,
+    L86_EACH_WAITER_TRIES_THE_STORE_FIRST;
 
     private final String mayShowIn;
 

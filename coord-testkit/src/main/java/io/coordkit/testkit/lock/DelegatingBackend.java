@@ -25,6 +25,7 @@ import java.util.function.UnaryOperator;
 final class DelegatingBackend implements LockBackend {
     private final LockBackend backend;
     private final AtomicInteger renewals = new AtomicInteger();
+    private final AtomicInteger requests = new AtomicInteger();
     private volatile boolean renewalsCut;
     private volatile boolean allCut;
     private volatile boolean throwing;
@@ -111,6 +112,11 @@ final class DelegatingBackend implements LockBackend {
         return renewals.get();
     }
 
+    /** How many lock requests were created. A request that is repeated counts once. */
+    int requests() {
+        return requests.get();
+    }
+
     @Override
     public LockGuarantees guarantees() {
         return backend.guarantees();
@@ -178,6 +184,7 @@ final class DelegatingBackend implements LockBackend {
 
         Cuttable(Candidacy candidacy) {
             this.candidacy = candidacy;
+            requests.incrementAndGet();
         }
 
         @Override

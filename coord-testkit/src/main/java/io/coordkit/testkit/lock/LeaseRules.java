@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.coordkit.ConfigurationException;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
+import io.coordkit.lock.LockGuarantee;
 import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.lock.Mutex;
 import io.coordkit.testkit.Conformance;
@@ -132,6 +133,25 @@ abstract class LeaseRules extends ReadWriteAdminRules {
         try (Hold next = others.acquire(patience())) {
             next.check();
             assertThat(Duration.ofNanos(System.nanoTime() - before)).isGreaterThanOrEqualTo(atLeast);
+        }
+    }
+
+    @Rule
+    void L85_aLeaseOnAReadWriteLock_endsAtItsDeadline() throws Exception {
+        LockClient client = client(LONG_TTL);
+        if (!client.guarantees().has(LockGuarantee.READ_WRITE)) {
+            Conformance.notPromised(getClass(), LockGuarantee.READ_WRITE, "L85");
+            return;
+        }
+        Mutex others = client(LONG_TTL).readWrite(name).write();
+        Hold writer = client.readWrite(name).write().withLease(ofMillis(100)).acquire(patience());
+        Hold reader = client.readWrite(name).read().withLease(LONG_TTL).acquire(patience());
+        assertThatThrownBy(writer::check).hasMessageContaining("its lease is over");
+        assertThat(others.tryAcquire()).as("a writer beside the reader").isEmpty();
+        reader.extend(ofMillis(100));
+        try (Hold next = others.acquire(patience())) {
+            assertThatThrownBy(reader::check).hasMessageContaining("its lease is over");
+            assertThat(next.token()).isGreaterThan(reader.token());
         }
     }
 

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Tag("contract")
 @ExtendWith(Conformance.class)
-public abstract class LockBackendContract extends ReentryRules {
+public abstract class LockBackendContract extends BurstRules {
     @Rule
     void L15_badInputIsRefusedWithItsValue() {
         LockClient client = client(LONG_TTL);

@@ -50,9 +50,9 @@ final class ClientMutex implements Mutex, AsyncAttempt {
         return await(waiter, lock -> {
             Duration last = lastPart(wait);
             if (!isAnswered(waiter, wait.minus(last))) {
-                lock.update(LockState::refresh);
+                lock.refresh();
                 if (!isAnswered(waiter, last)) {
-                    lock.update(state -> state.timeOut(waiter));
+                    lock.timeOut(waiter);
                 }
             }
         });
@@ -65,11 +65,11 @@ final class ClientMutex implements Mutex, AsyncAttempt {
         }
         Waiter waiter = Waiter.withShortWait(client.timing.now());
         return await(waiter, lock -> {
-            lock.update(LockState::refresh);
+            lock.refresh();
             if (!isAnswered(waiter, wait)) {
                 lock.update(state -> state.timeOutAfterAnswer(waiter));
                 if (!isAnswered(waiter, LockRequest.SILENCE.minus(wait))) {
-                    lock.update(state -> state.timeOut(waiter));
+                    lock.timeOut(waiter);
                 }
             }
         });
@@ -161,8 +161,8 @@ final class ClientMutex implements Mutex, AsyncAttempt {
         Scheduler scheduler = client.runtime.scheduler();
         Duration last = lastPart(wait);
         waiter.timer(scheduler.schedule(wait.minus(last), () -> {
-            lock.update(LockState::refresh);
-            waiter.timer(scheduler.schedule(last, () -> lock.update(state -> state.timeOut(waiter))));
+            lock.refresh();
+            waiter.timer(scheduler.schedule(last, () -> lock.timeOut(waiter)));
         }));
     }
 

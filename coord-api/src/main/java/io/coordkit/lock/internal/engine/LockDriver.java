@@ -13,6 +13,8 @@ import io.coordkit.time.Scheduler.Scheduled;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -44,6 +46,7 @@ final class LockDriver implements LockEffects {
     private final LockState state;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private @Nullable LockRequest watched;
+    private volatile boolean releaseGivenUp;
 
     LockDriver(LockId id, LockEngine client) {
         this.id = id;
@@ -96,6 +99,27 @@ final class LockDriver implements LockEffects {
      */
     CompletableFuture<Void> ended() {
         return ended;
+    }
+
+    /** Returns whether the store never acknowledged a release. */
+    boolean hasGivenUpRelease() {
+        return releaseGivenUp;
+    }
+
+    /** Calls {@link LockState#refresh}. If this driver's request is held back, the oldest one is repeated instead. */
+    void refresh() {
+        Objects.requireNonNullElse(client.ahead(this), this).update(LockState::refresh);
+    }
+
+    /** Ends a wait. If this driver's request is held back, the oldest one shows whether the store answers. */
+    void timeOut(Waiter waiter) {
+        LockDriver ahead = client.ahead(this);
+        if (ahead == null) {
+            update(now -> now.timeOut(waiter));
+        } else {
+            Optional<LockState.Outage> outage = ahead.compute(now -> Optional.ofNullable(now.outage()));
+            update(now -> now.timeOut(waiter, outage.orElse(null)));
+        }
     }
 
     /** Changes the state, then carries out the requested actions. */
@@ -168,6 +192,9 @@ final class LockDriver implements LockEffects {
                 }
                 now.answered(request, answer, error);
             });
+            if (answer instanceof Answer.Pending) {
+                client.queued(this);
+            }
         });
     }
 
@@ -276,6 +303,7 @@ final class LockDriver implements LockEffects {
 
     @Override
     public void releaseUnacknowledged() {
+        releaseGivenUp = true;
         if (client.claimWarning()) {
             log.warn("Lock '{}': the store never acknowledged the release. The lock has expired there by now", label());
         }

@@ -23,13 +23,16 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * The locks of one {@link LockClient}. It has one {@link LockDriver} for each lock in use, and one
  * {@link RenewalWatchdog} for all locks. If the client is fair, or the lock is a read-write lock, each waiter has its
- * own {@link LockDriver}, and so its own position in the store's queue. Thread-safe.
+ * own {@link LockDriver}, and so its own position in the store's queue; see {@link SeparateRequests}. Otherwise the
+ * callers that wait for a mutex with the same lease share one driver, beside that of the callers without a lease.
+ * Thread-safe.
  */
 public final class LockEngine {
     /** The low bits of a fencing token, which count the hand-overs within one client. */
@@ -55,7 +58,10 @@ public final class LockEngine {
     final ThreadLocks threadLocks = new ThreadLocks();
 
     private final ConcurrentHashMap<String, LockDriver> shared = new ConcurrentHashMap<>();
-    private final ConcurrentHashMap<LockId.Lock, Set<LockDriver>> separate = new ConcurrentHashMap<>();
+    private final ConcurrentHashMap<LockId.Lock, SeparateRequests> separate = new ConcurrentHashMap<>();
+    /** Those of the separate drivers that further callers with the same lease can join. */
+    private final ConcurrentHashMap<LockId, LockDriver> leaseQueues = new ConcurrentHashMap<>();
+
     private final Threads threads = Threads.ofOpener();
     private final AtomicBoolean warnedAtClose = new AtomicBoolean();
     private volatile boolean closed;
@@ -94,18 +100,49 @@ public final class LockEngine {
     LockDriver enqueue(LockId id, Waiter waiter) {
         requireOpen();
         observer.on(new LockRequested(id.name()));
-        return options.fair() || id.isSeparate() ? enqueueSeparately(id, waiter) : enqueueShared(id, waiter);
+        if (options.fair() || id.isReadWrite() || (id.lease() != null && !waiter.waits())) {
+            return enqueueSeparately(id, waiter);
+        }
+        return id.lease() == null
+                ? enqueueShared(shared, id.name(), name -> new LockDriver(id, this), id, waiter)
+                : enqueueShared(leaseQueues, id, this::newSeparateDriver, id, waiter);
+    }
+
+    private LockDriver newSeparateDriver(LockId id) {
+        LockDriver lock = new LockDriver(id, this);
+        register(lock);
+        return lock;
+    }
+
+    private SeparateRequests register(LockDriver lock) {
+        return separate.compute(lock.id().lock(), (key, others) -> {
+            SeparateRequests all = others == null ? new SeparateRequests() : others;
+            all.drivers().add(lock);
+            return all;
+        });
+    }
+
+    /** See {@link SeparateRequests#queued}. */
+    void queued(LockDriver lock) {
+        SeparateRequests all = separate.get(lock.id().lock());
+        if (all != null) {
+            all.queued(lock);
+        }
+    }
+
+    /** See {@link SeparateRequests#ahead}. */
+    @Nullable
+    LockDriver ahead(LockDriver lock) {
+        SeparateRequests all = separate.get(lock.id().lock());
+        return all == null ? null : all.ahead(lock);
     }
 
     private LockDriver enqueueSeparately(LockId id, Waiter waiter) {
         CompletableFuture<?> releases = releasesBefore(waiter, id);
         LockDriver lock = new LockDriver(id, this);
-        separate.compute(id.lock(), (key, others) -> {
-            Set<LockDriver> all = others == null ? ConcurrentHashMap.newKeySet() : others;
-            all.add(lock);
-            return all;
-        });
-        if (!join(lock, waiter, releases)) {
+        SeparateRequests all = register(lock);
+        if (!join(
+                lock, waiter, waiter.waits() ? CompletableFuture.allOf(releases, all.admit(lock, waiter)) : releases)) {
             waiter.failed(new IllegalStateException("Lock client was closed while waiting for '" + id.name() + "'"));
             observer.on(new LockNotAcquired(id.name(), "closed", timing.since(waiter.startedAt())));
         }
@@ -115,15 +152,15 @@ public final class LockEngine {
         return lock;
     }
 
-    /** Adds a waiter to the lock. Its first request to the store is sent after the given releases. */
-    private static boolean join(LockDriver lock, Waiter waiter, CompletableFuture<?> releases) {
-        boolean delayed = !releases.isDone();
+    /** Adds a waiter to the lock. Its first request to the store is sent when {@code turn} is complete. */
+    private static boolean join(LockDriver lock, Waiter waiter, CompletableFuture<?> turn) {
+        boolean delayed = !turn.isDone();
         if (delayed) {
             lock.update(state -> state.delay(true));
         }
         boolean joined = lock.compute(state -> state.join(waiter));
         if (delayed) {
-            var unused = releases.whenComplete((done, failure) -> lock.update(state -> state.delay(false)));
+            var unused = turn.whenComplete((done, failure) -> lock.update(state -> state.delay(false)));
         }
         return joined;
     }
@@ -133,7 +170,8 @@ public final class LockEngine {
      * the store's first answer must wait for them, or it would find the lock busy.
      */
     private CompletableFuture<?> releasesBefore(Waiter waiter, LockId id) {
-        Set<LockDriver> others = separate.getOrDefault(id.lock(), Set.of());
+        SeparateRequests all = separate.get(id.lock());
+        Set<LockDriver> others = all == null ? Set.of() : all.drivers();
         LockDriver other = id.isSeparate() ? shared.get(id.name()) : null;
         if (!waiter.mayTakeFirstAnswer() || (others.isEmpty() && other == null)) {
             return CompletableFuture.completedFuture(null);
@@ -155,31 +193,35 @@ public final class LockEngine {
         }
     }
 
-    private LockDriver enqueueShared(LockId id, Waiter waiter) {
+    private <K> LockDriver enqueueShared(
+            ConcurrentHashMap<K, LockDriver> drivers, K key, Function<K, LockDriver> create, LockId id, Waiter waiter) {
         CompletableFuture<?> releases = releasesBefore(waiter, id);
         while (true) {
-            LockDriver lock = shared.computeIfAbsent(id.name(), key -> new LockDriver(id, this));
+            LockDriver lock = drivers.computeIfAbsent(key, create);
             if (join(lock, waiter, releases)) {
                 if (closed) {
                     lock.update(LockState::shutDown);
                 }
                 return lock;
             }
-            shared.remove(id.name(), lock);
+            drivers.remove(key, lock);
         }
     }
 
     void retired(LockDriver lock) {
         shared.remove(lock.name(), lock);
         separate.computeIfPresent(lock.id().lock(), (key, others) -> {
-            others.remove(lock);
-            return others.isEmpty() ? null : others;
+            others.drivers().remove(lock);
+            return others.drivers().isEmpty() ? null : others;
         });
+        if (lock.id().lease() != null) {
+            leaseQueues.remove(lock.id(), lock);
+        }
     }
 
     private Stream<LockDriver> inUse() {
         return Stream.concat(
-                shared.values().stream(), separate.values().stream().flatMap(Set::stream));
+                shared.values().stream(), separate.values().stream().flatMap(all -> all.drivers().stream()));
     }
 
     /**

@@ -8,6 +8,7 @@ import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.Renewal;
 import io.coordkit.observe.CoordEvent.LockReleased;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -29,6 +30,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If the backend keeps the order of calls, the next request follows the release at once; see {@link PendingRelease}.
  *
+ * <p>A lease is never handed over, because each holder needs its full time in the store. Instead, the request for the
+ * next caller is sent as soon as the last one is granted. So it waits in the store while this client holds the lock.
+ *
  * <p>The {@link LockDriver} synchronizes all access.
  */
 final class LockState {
@@ -46,9 +50,13 @@ final class LockState {
 
     private final PendingRelease lastRelease;
 
+    /** The requests whose leases were delivered, until they have ended in the store. */
+    private final List<LockRequest> leases = new ArrayList<>(0);
+
     private @Nullable LockRequest request;
     private @Nullable LockOwnership ownership;
     private boolean delayed;
+    private boolean storeAnswers;
     private boolean closing;
     private boolean retired;
 
@@ -79,11 +87,11 @@ final class LockState {
     }
 
     /**
-     * Adds a caller that waits for the lock. Returns false if this object is retired. The client must then create a new
-     * one.
+     * Adds a caller that waits for the lock. Returns false if this object is retired, or only ends leases that nobody
+     * here waits behind. The client must then create a new one.
      */
     boolean join(Waiter waiter) {
-        if (retired) {
+        if (retired || (id.lease() != null && waiters.isEmpty() && (request != null || !leases.isEmpty()))) {
             return false;
         }
         if (closing) {
@@ -113,22 +121,37 @@ final class LockState {
      * answer.
      */
     void timeOut(Waiter waiter) {
+        boolean stillDelayed = request == null && !waiter.waits(); // although the store has had its full time
+        timeOut(waiter, stillDelayed ? new Outage("the store has not acknowledged the last release", null) : outage());
+    }
+
+    /** Why the store cannot say whether the lock is busy. */
+    record Outage(String detail, @Nullable Throwable cause) {}
+
+    /** Returns null if the store has recently answered this lock's request. */
+    @Nullable
+    Outage outage() {
+        LockRequest current = request;
+        String failure = current == null ? null : current.describeFailure();
+        return current == null || failure == null
+                ? null
+                : new Outage(failure, current.failures().last());
+    }
+
+    /** As {@link #timeOut(Waiter)}, but the caller learns of this outage, or else that the lock is busy. */
+    void timeOut(Waiter waiter, @Nullable Outage outage) {
         if (!waiters.remove(waiter)) {
             return;
         }
-        LockRequest current = request;
-        String failure = current == null ? null : current.describeFailure();
-        if (current == null && !waiter.waits()) { // the store has had its full time, and the delay still lasts
-            waiters.fail(waiter, "the store has not acknowledged the last release", null);
-        } else if (current == null || failure == null) {
+        if (outage == null) {
             waiters.refuse(waiter, "busy");
         } else {
-            waiters.fail(waiter, failure, current.failures().last());
+            waiters.fail(waiter, outage.detail(), outage.cause());
         }
         advance();
     }
 
-    /** As {@link #timeOut}, but if the store has yet to say whether the lock is busy, the caller gets that answer. */
+    /** As {@link #timeOut(Waiter)}, but if the store has yet to say whether the lock is busy, the caller gets that answer. */
     void timeOutAfterAnswer(Waiter waiter) {
         if (isBusy() || (request != null && request.failures().last() != null)) {
             timeOut(waiter);
@@ -218,7 +241,11 @@ final class LockState {
     }
 
     private void deliver(LockRequest held, boolean handedOver) {
-        Waiter next = waiters.poll();
+        if (ownership != null && !loseIfExpired()) { // only a lease has a next request while it is held
+            lose("the store has granted it to the next caller");
+        }
+        // A lease that may have begun before the call would be too short.
+        Waiter next = id.isRenewed() || waiters.hasWaitedFor(held) ? waiters.poll() : null;
         if (next == null) {
             held.release();
             return;
@@ -234,6 +261,10 @@ final class LockState {
         ownership = given;
         effects.add(to -> to.acquired(next, given, handedOver));
         waiters.refuseThoseWithoutWait();
+        if (lease != null) {
+            leases.add(held);
+            requestAgain(true);
+        }
     }
 
     /** Registers an action that runs when the lock is lost. If it is already lost, the action runs at once. */
@@ -309,7 +340,7 @@ final class LockState {
 
     /** Ends the ownership of the lock, and tells its holder. */
     void lose(String reason) {
-        if (id.lease() == null) { // a lease has no next request, and its release must not be forgotten
+        if (id.lease() == null) { // after a lease, this is already the request of the next caller
             request = null;
         }
         endOwnership(reason);
@@ -332,6 +363,8 @@ final class LockState {
             waiters.callFailed("the store has not acknowledged the last release: " + LogText.brief(error), error);
         } else if (request == released) {
             requestAgain(error == null);
+        } else if (leases.remove(released)) {
+            advance();
         } else if (lastRelease.request() == released) {
             lastRelease.acknowledged();
             LockRequest next = request;
@@ -347,12 +380,13 @@ final class LockState {
     List<LockRequest> releases() {
         LockRequest current = request;
         boolean ends = current != null && (current.isReleasing() || (current.isRequesting() && waiters.isEmpty()));
-        return Stream.concat(Stream.ofNullable(lastRelease.request()), Stream.ofNullable(ends ? current : null))
-                .toList();
+        Stream<LockRequest> earlier = Stream.concat(
+                Stream.ofNullable(lastRelease.request()), leases.stream().filter(LockRequest::isReleasing));
+        return Stream.concat(earlier, Stream.ofNullable(ends ? current : null)).toList();
     }
 
     /**
-     * Sends the next request after a release, if callers wait for the lock.
+     * Sends the next request after a release or the grant of a lease, if callers wait for the lock.
      *
      * @param answering whether the store answers this client. If a wait ends soon after, before the answer to the new
      *     request, the lock then counts as busy, not as unreachable
@@ -366,6 +400,11 @@ final class LockState {
         }
     }
 
+    /** Notes that the store has just answered another request of this client; see {@link #requestAgain}. */
+    void storeAnswers() {
+        storeAnswers = true;
+    }
+
     private void advance() {
         LockRequest current = request;
         if (current != null) {
@@ -376,9 +415,12 @@ final class LockState {
             if (!delayed) {
                 LockRequest next = new LockRequest(timing, effects, store, id.firstHandOver());
                 request = next;
+                if (storeAnswers) {
+                    next.failures().clear();
+                }
                 send(next);
             }
-        } else if (!retired && lastRelease.request() == null && (!delayed || closing)) {
+        } else if (!retired && lastRelease.request() == null && leases.isEmpty() && (!delayed || closing)) {
             retired = true;
             effects.add(LockEffects::retired);
         }

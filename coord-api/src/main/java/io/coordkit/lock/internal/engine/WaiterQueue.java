@@ -43,6 +43,12 @@ final class WaiterQueue {
         withoutWait += waiter.waits() ? 0 : 1;
     }
 
+    /** Returns whether there is a first waiter, and it already waited when this request was last sent. */
+    boolean hasWaitedFor(LockRequest request) {
+        Waiter first = waiters.peek();
+        return first != null && request.wasSentSince(first.startedAt());
+    }
+
     /** Removes and returns the first waiter, or returns null if there is none. */
     @Nullable
     Waiter poll() {

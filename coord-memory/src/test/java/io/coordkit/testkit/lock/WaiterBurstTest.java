@@ -1,0 +1,161 @@
+package io.coordkit.testkit.lock;
+
+import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMinutes;
+import static java.time.Duration.ofSeconds;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.coordkit.lock.Hold;
+import io.coordkit.lock.LockClient;
+import io.coordkit.lock.LockOptions;
+import io.coordkit.lock.LockRuntime;
+import io.coordkit.lock.LockTimeoutException;
+import io.coordkit.lock.LockUnreachableException;
+import io.coordkit.lock.Locks;
+import io.coordkit.lock.Mutex;
+import io.coordkit.lock.memory.MemoryLocks;
+import io.coordkit.observe.CoordObserver;
+import io.coordkit.testkit.time.ManualScheduler;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Executors;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/** Waiters that queue in their client, because they have a lease or come in a burst, under a clock that the test moves. */
+class WaiterBurstTest {
+    private static final int MOST_IN_STORE = 256;
+    private static final Duration WAIT = ofHours(1);
+
+    private final ManualScheduler time = new ManualScheduler();
+    private final MemoryLocks store = MemoryLocks.under(time);
+    private final DelegatingBackend wire = new DelegatingBackend(store.backend());
+    private final LockClient other = store.connect();
+    private final LockClient client = Locks.on(
+            wire, LockOptions.DEFAULTS, new LockRuntime(time, Executors.newSingleThreadExecutor(), CoordObserver.NONE));
+    private final Mutex job = client.mutex("job").withLease(ofMinutes(1));
+    private final Mutex reader = client.readWrite("job").read();
+
+    @AfterEach
+    void close() {
+        client.close();
+        other.close();
+    }
+
+    private static List<CompletableFuture<Hold>> waiters(int count, Mutex lock) {
+        return Stream.generate(() -> lock.acquireAsync(WAIT)).limit(count).toList();
+    }
+
+    /** Returns waiters of one queue. The first of them has the lock. */
+    private List<CompletableFuture<Hold>> queued(int count) {
+        Hold holder = now(other.mutex("job").acquireAsync(WAIT));
+        List<CompletableFuture<Hold>> all = waiters(count, job);
+        holder.close();
+        return all;
+    }
+
+    private static Hold now(CompletableFuture<Hold> waiter) {
+        return waiter.orTimeout(20, TimeUnit.SECONDS).join();
+    }
+
+    @Test
+    void eachHolder_getsItsFullLease_afterACloseOrTheEndOfTheLastOne() {
+        List<CompletableFuture<Hold>> all = queued(3);
+        time.advance(ofSeconds(50));
+        now(all.get(0)).close();
+        assertThat(now(all.get(1)).remaining()).isGreaterThan(ofSeconds(59));
+        time.advance(ofSeconds(61));
+        assertThat(now(all.get(1)).isHeld()).isFalse();
+        assertThat(now(all.get(2)).remaining()).isGreaterThan(ofSeconds(57));
+    }
+
+    @Test
+    void firstWaiterThatLeaves_leavesItsPositionToTheNext() {
+        Hold holder = now(other.mutex("job").acquireAsync(WAIT));
+        List<CompletableFuture<Hold>> all = waiters(2, job);
+        CompletableFuture<Hold> later = other.mutex("job").withLease(WAIT).acquireAsync(WAIT);
+        all.get(0).cancel(false);
+        holder.close();
+        assertThat(now(all.get(1)).isHeld()).isTrue();
+        assertThat(later).isNotDone();
+    }
+
+    @Test
+    void leaseThatBeganBeforeTheCall_isNotDelivered() {
+        wire.holdAnswers();
+        CompletableFuture<Hold> first = job.acquireAsync(WAIT);
+        time.advance(ofSeconds(10));
+        CompletableFuture<Hold> second = job.acquireAsync(WAIT);
+        first.cancel(false);
+        wire.releaseAnswers();
+        assertThat(now(second).remaining()).isGreaterThan(ofSeconds(59));
+    }
+
+    @Test
+    void grantToTheNextWaiter_endsALeaseThatTheStoreHasLost() throws Exception {
+        List<CompletableFuture<Hold>> all = queued(2);
+        other.admin().forceReleaseImmediately("job", "it hangs");
+        assertThatThrownBy(now(all.get(0))::check).hasMessageContaining("the next caller");
+        now(all.get(0)).close();
+        now(all.get(1)).check();
+        assertThat(other.mutex("job").tryAcquire()).isEmpty();
+    }
+
+    @Test
+    void closedClient_releasesItsLease_andTheRequestBehindIt() throws Exception {
+        List<CompletableFuture<Hold>> all = queued(3);
+        client.close();
+        assertThatThrownBy(() -> now(all.get(2))).hasMessageContaining("closed");
+        assertThat(other.mutex("job").tryAcquire()).isPresent();
+    }
+
+    @Test
+    void thousandsOfReaders_allGetTheLockTogether() {
+        Hold writer = now(other.readWrite("job").write().acquireAsync(WAIT));
+        List<CompletableFuture<Hold>> all = waiters(5_000, reader);
+        writer.close();
+        assertThat(all).allMatch(each -> now(each).isHeld());
+        all.forEach(each -> now(each).close());
+    }
+
+    @Test
+    void waiterThatIsHeldBack_tellsABusyLockFromAnOutage_andSendsNothing() {
+        now(other.readWrite("job").write().acquireAsync(WAIT));
+        waiters(MOST_IN_STORE, reader);
+
+        CompletableFuture<Hold> busy = reader.acquireAsync(ofSeconds(3));
+        time.advance(ofSeconds(3));
+        store.stop();
+        CompletableFuture<Hold> unreachable = reader.acquireAsync(ofSeconds(3));
+        time.advance(ofSeconds(3));
+        store.start();
+        time.advance(ofSeconds(3));
+
+        assertThatThrownBy(() -> now(busy)).hasCauseInstanceOf(LockTimeoutException.class);
+        assertThatThrownBy(() -> now(unreachable)).hasCauseInstanceOf(LockUnreachableException.class);
+        assertThat(wire.requests()).isEqualTo(MOST_IN_STORE);
+    }
+
+    @Test
+    void writers_enterASlowStoreAFewAtATime_andKeepTheirOrder() {
+        wire.holdAnswers();
+        List<CompletableFuture<Hold>> all = waiters(100, client.readWrite("job").write());
+        assertThat(wire.requests()).isEqualTo(16);
+        wire.releaseAnswers();
+        assertThat(wire.requests()).isEqualTo(100);
+        all.forEach(each -> now(each).close());
+    }
+
+    @Test
+    void waitersThatLeave_makeRoomForThoseHeldBack() {
+        Hold writer = now(other.readWrite("job").write().acquireAsync(WAIT));
+        List<CompletableFuture<Hold>> all = waiters(MOST_IN_STORE + 2, reader);
+        all.subList(0, MOST_IN_STORE + 1).forEach(each -> each.cancel(false));
+        writer.close();
+        assertThat(now(all.get(MOST_IN_STORE + 1)).isHeld()).isTrue();
+    }
+}
