@@ -3,11 +3,11 @@ package io.coordkit.spring;
 import static io.coordkit.spring.LockedApplication.MAX_WAIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.coordkit.lock.FencedLock;
 import io.coordkit.lock.LockClient;
 import io.coordkit.testkit.Patiently;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
@@ -37,11 +37,14 @@ class LockClientRegistryTest {
         assertThatThrownBy(lock::lockInterruptibly).isInstanceOf(InterruptedException.class);
     }
 
-    /** By reflection, because this test is also compiled with Spring Integration 6. */
+    /** By reflection, because Spring Integration 6 lacks the interface. There, the lock needs no proxy. */
     @Test
     void ttlOfADistributedLock_isALease() throws Exception {
         String name = "org.springframework.integration.support.locks.DistributedLock";
-        assumeTrue(ClassUtils.isPresent(name, null));
+        if (!ClassUtils.isPresent(name, null)) {
+            assertThat(Proxy.isProxyClass(lock.getClass())).isFalse();
+            return;
+        }
         Class<?> type = Class.forName(name);
         var tryLock = type.getMethod("tryLock", Duration.class, Duration.class);
 
