@@ -631,6 +631,9 @@
               <excludes>
                 <exclude>*.internal</exclude>
                 <exclude>*.internal.*</exclude>
+                <!-- These new elements of an annotation have defaults, but japicmp takes them for abstract methods. -->
+                <exclude>io.coordkit.spring.Locked#each()</exclude>
+                <exclude>io.coordkit.spring.Locked#mode()</exclude>
               </excludes>
             </parameter>
             <skip>${compatibility.skip}</skip>
