@@ -302,7 +302,7 @@ public final class OpenDatabase implements BranchEndpoint {
         return findPrepared(branch, false);
     }
 
-    /** @param ofPrimary see {@link PreparedBranches#list} */
+    /** As {@link #findPrepared(BranchName)}. For {@code ofPrimary}, see {@link PreparedBranches#list(boolean)}. */
     public Optional<BranchXid> findPrepared(BranchName branch, boolean ofPrimary) {
         return Stream.concat(open.prepared().stream(), Stream.of(0).flatMap(any -> prepared.list(ofPrimary).stream()))
                 .filter(xid -> isOurs(xid) && BranchName.of(xid).equals(branch))
