@@ -33,7 +33,7 @@ public final class AcknowledgedCalls {
     /** Enough for a lost connection, a redirect and an unknown script in a row. */
     private static final int MOST_RETRIES = 3;
 
-    private static final Pattern REDIRECT = Pattern.compile("(MOVED|ASK) \\d+ (\\S+:\\d+)");
+    private static final Pattern REDIRECT = Pattern.compile("(MOVED|ASK) (?:\\d+ )?(\\S+:\\d+)");
 
     private final RedisConnection redis;
     private final DirectAccess access;

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 /**
  * A connection to one primary. It sends commands in the order of the calls, follows no redirect, and does not rename
  * keys. Calls fail like those of a {@link RedisConnection}. The reason for a redirect is the server's error, such as
- * {@code MOVED 3999 10.0.0.2:6379}. No method blocks.
+ * {@code MOVED 3999 10.0.0.2:6379}; the slot may be missing. No method blocks.
  */
 public interface DirectConnection {
 

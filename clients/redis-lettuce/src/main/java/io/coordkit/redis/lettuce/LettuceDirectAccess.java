@@ -8,6 +8,7 @@ import io.lettuce.core.RedisConnectionStateListener;
 import io.lettuce.core.api.StatefulRedisConnection;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
 
@@ -57,7 +58,7 @@ final class LettuceDirectAccess implements DirectAccess {
         @Override
         public CompletionStage<List<Object>> eval(
                 ScriptForm form, String script, List<String> keys, List<String> arguments) {
-            return shared.converting(shared.eval(connection.async(), form, script, keys, arguments));
+            return converting(shared.eval(connection.async(), form, script, keys, arguments));
         }
 
         @Override
@@ -67,10 +68,17 @@ final class LettuceDirectAccess implements DirectAccess {
 
         @Override
         public CompletionStage<Long> awaitReplicas(int replicas, Duration timeout) {
-            return shared.converting(connection
+            return converting(connection
                     .async()
                     .waitForReplication(replicas, timeout.toMillis())
                     .toCompletableFuture());
+        }
+
+        /** Calls that the close has ended start no check of the nodes, because the client may be shutting down. */
+        private <T> CompletionStage<T> converting(CompletableFuture<T> answer) {
+            return answer.exceptionallyCompose(failure -> closed.get()
+                    ? CompletableFuture.failedStage(LettuceFailure.converted(failure))
+                    : shared.converting(answer));
         }
 
         @Override

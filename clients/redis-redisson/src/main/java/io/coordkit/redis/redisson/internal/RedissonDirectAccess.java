@@ -66,14 +66,14 @@ final class RedissonDirectAccess implements DirectAccess {
                 .<DirectConnection>thenApply(OneChannel::new));
     }
 
-    /** Redisson's exceptions for redirects have no message. */
+    /** Redisson's exceptions for redirects have no message. Their method for the slot differs between versions. */
     private static <T> CompletionStage<T> namingRedirect(Throwable failure) {
         Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
         if (cause instanceof RedisRedirectException redirect) {
             RedisURI target = redirect.getUrl();
             return CompletableFuture.failedStage(
-                    new RedisException((redirect instanceof RedisAskException ? "ASK " : "MOVED ") + redirect.getSlot()
-                            + " " + target.getHost() + ":" + target.getPort()));
+                    new RedisException((redirect instanceof RedisAskException ? "ASK " : "MOVED ") + target.getHost()
+                            + ":" + target.getPort()));
         }
         return CompletableFuture.failedStage(failure);
     }
