@@ -22,6 +22,7 @@ import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jdbi.v3.core.Jdbi;
@@ -134,7 +135,7 @@ abstract class SwitchoverCases {
     void whileTheAddressLeadsToTheOldPrimary_noCommitCountsAsEnded() throws Exception {
         XaParticipant<byte[]> participant = shop.open(participant());
         TwoPhase coordinator = coordinator(OFTEN);
-        XaAccess console = operatorView(coordinator).databases();
+        XaAccess console = Objects.requireNonNull(operatorView(coordinator).databases());
         endpoint.switchOver();
         XaDatabase direct = XaDatabase.of("shop", XaSources.of(endpoint.second().jdbcUrl(shop.name())));
         try (XaParticipant<byte[]> other = TestShop.participant(
@@ -227,7 +228,8 @@ abstract class SwitchoverCases {
 
         Patiently.await(
                 "a scan finds the branch", MAX_WAIT, () -> watching.inDoubt().size() == 1);
-        XaAccess.Handle branch = coordctl.prepared().branches().get(0).handle();
+        XaAccess.Handle branch =
+                Objects.requireNonNull(coordctl.prepared().branches().get(0).handle());
         endpoint.leadTo(endpoint.first());
         assertThatThrownBy(() -> branch.end(true)).hasMessageContaining("read-only");
         endpoint.leadTo(endpoint.second());
