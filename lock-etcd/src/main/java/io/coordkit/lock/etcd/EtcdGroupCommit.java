@@ -34,7 +34,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * itself. To prevent this, a request also repeats a release of the same mutex that has no answer yet.
  *
  * <p>Two candidates for one mutex never enter in the same transaction, because their order comes from its revision. If
- * etcd refuses a transaction, each change is sent alone, because only one of them may be at fault. Thread-safe.
+ * etcd refuses a transaction, each change is sent alone and without a baton, because only one of them may be at fault.
+ * Thread-safe.
  */
 final class EtcdGroupCommit {
     private static final Duration RELEASE_DELAY = Duration.ofNanos(100_000);
@@ -55,21 +56,31 @@ final class EtcdGroupCommit {
     /**
      * @param enters true if the candidate enters the queue, false if it leaves it
      * @param revision the revision at which the key of a leaving candidate was created; 0 if unknown
+     * @param baton what a leaving candidate passes to the next one
      */
     private record Change(
-            EtcdKeys keys, long lease, boolean enters, long revision, CompletableFuture<Optional<TxnResponse>> answer) {
+            EtcdKeys keys,
+            long lease,
+            boolean enters,
+            long revision,
+            Optional<EtcdBaton> baton,
+            CompletableFuture<Optional<TxnResponse>> answer) {
         ByteSequence queue() {
             return keys.candidates();
         }
 
         CreatedKey created() {
-            return new CreatedKey(keys.own(), revision);
+            return new CreatedKey(keys.own(), revision, baton);
+        }
+
+        Change withoutBaton() {
+            return new Change(keys, lease, enters, revision, Optional.empty(), answer);
         }
     }
 
     /** Adds a candidate to its queue. {@link EtcdTransactions#change} describes the answer. */
     CompletableFuture<TxnResponse> enter(EtcdKeys keys, long lease) {
-        Change change = new Change(keys, lease, true, 0, new CompletableFuture<>());
+        Change change = new Change(keys, lease, true, 0, Optional.empty(), new CompletableFuture<>());
         waiting.add(change);
         if (inFlight.get() < MOST_IN_FLIGHT) {
             sendAll();
@@ -83,9 +94,10 @@ final class EtcdGroupCommit {
      * Deletes the key of a candidate.
      *
      * @param revision the revision at which the key was created; 0 if unknown
+     * @param baton what the candidate passes to the next one
      */
-    CompletableFuture<Void> leave(EtcdKeys keys, long revision, long lease) {
-        Change change = new Change(keys, lease, false, revision, new CompletableFuture<>());
+    CompletableFuture<Void> leave(EtcdKeys keys, long revision, long lease, Optional<EtcdBaton> baton) {
+        Change change = new Change(keys, lease, false, revision, baton, new CompletableFuture<>());
         releasing.put(change.queue(), change);
         waiting.add(change);
         sendWithin(inFlight.get() < MOST_IN_FLIGHT ? RELEASE_DELAY : LONGEST_DELAY);
@@ -132,6 +144,7 @@ final class EtcdGroupCommit {
         Set<Change> leaving = new LinkedHashSet<>();
         group.stream().filter(change -> !change.enters()).forEach(leaving::add);
         entering.stream().map(this::releaseBefore).flatMap(Optional::stream).forEach(leaving::add);
+        boolean hasBaton = leaving.stream().anyMatch(change -> change.baton().isPresent());
         inFlight.incrementAndGet();
         var unused = EtcdFailures.send(() -> etcd.change(
                         leaving.stream().map(Change::created).toList(),
@@ -146,9 +159,9 @@ final class EtcdGroupCommit {
                             entering.get(i).answer().complete(Optional.of(replies.get(i)));
                         }
                         leaving.forEach(change -> change.answer().complete(Optional.empty()));
-                    } else if (group.size() > 1 && EtcdFailures.isRefusal(failure)) {
+                    } else if ((group.size() > 1 || hasBaton) && EtcdFailures.isRefusal(failure)) {
                         etcd.learnFrom(failure, leaving.size() + entering.size());
-                        group.forEach(change -> send(List.of(change)));
+                        group.forEach(change -> send(List.of(change.withoutBaton())));
                     } else {
                         group.forEach(change -> change.answer().completeExceptionally(failure));
                     }

@@ -22,6 +22,8 @@ import java.util.HexFormat;
  * holds the mutex</td></tr>
  * <tr><td>{@code ck/x/LEASE.N}</td><td>a tombstone. It says that the candidate has ended, so its key must not be
  * created again</td></tr>
+ * <tr><td>{@code ck/w/LEASE}</td><td>the last {@link EtcdBaton} for a candidate of this lease. It belongs to the lease.
+ * A process need neither read nor write this key</td></tr>
  * <tr><td>{@code ck/s/BYTES/NAME/r/LEASE.N}</td><td>a reader of a read-write lock. It holds the lock when no earlier
  * writer's key exists</td></tr>
  * <tr><td>{@code ck/s/BYTES/NAME/w/LEASE.N}</td><td>a writer of a read-write lock. It holds the lock when no earlier
@@ -63,6 +65,10 @@ record EtcdLayout(String root) {
                 bytes(root + "x/" + candidate),
                 grant(name),
                 bytes(prefix("g", name) + "entered"));
+    }
+
+    ByteSequence inbox(long lease) {
+        return bytes(root + "w/" + HexFormat.of().toHexDigits(lease));
     }
 
     /** The prefix of the keys of all candidates for one mutex. */

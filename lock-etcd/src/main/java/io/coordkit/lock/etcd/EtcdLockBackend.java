@@ -139,7 +139,7 @@ final class EtcdLockBackend implements LockBackend {
 
     private EtcdRequest request(
             String name, Duration ttl, Runnable wake, Function<EtcdSession, EtcdQueueEntry> newEntry) {
-        return new EtcdRequest(this, name, ttl, new EtcdWatch(client.getWatchClient(), wake), newEntry);
+        return new EtcdRequest(this, name, ttl, client.getWatchClient(), wake, newEntry);
     }
 
     long now() {

@@ -17,6 +17,7 @@ import org.jspecify.annotations.Nullable;
  * The entry of a lock request in the lock's queue: a key in etcd that belongs to a lease. This class is for mutexes,
  * and {@link EtcdReadWriteEntry} is for read-write locks. The entry whose key was created first holds the lock. Each
  * other entry waits until the key created just before its own is deleted. etcd's Go client uses the same algorithm.
+ * The entry then reads whether it holds the lock, unless the release has passed it an {@link EtcdBaton}.
  *
  * <h2>Late puts</h2>
  *
@@ -66,6 +67,8 @@ class EtcdQueueEntry {
     private volatile long revision;
     private volatile @Nullable EtcdOwnLease ownLease;
     private volatile Optional<Predecessor> predecessor = Optional.empty();
+    private volatile boolean enteredBehindWaiter;
+    private volatile Optional<EtcdRelay> relay = Optional.empty();
 
     EtcdQueueEntry(EtcdTransactions etcd, EtcdSession session, String name) {
         this(etcd, session, name, session.numbers().next());
@@ -126,6 +129,8 @@ class EtcdQueueEntry {
     /** Joins the queue again, at its end. Needed if someone has deleted the key. */
     final CompletableFuture<Position> enterAgain(long lease) {
         revision = 0;
+        relay.ifPresent(EtcdRelay::stopListening);
+        relay = Optional.empty();
         return enter(lease);
     }
 
@@ -135,6 +140,20 @@ class EtcdQueueEntry {
                 .call("lock query", () -> etcd.read(List.of(ahead.key())))
                 .thenApply(reply ->
                         reply.get(0).getKvs().stream().anyMatch(key -> key.getCreateRevision() == ahead.revision()));
+    }
+
+    /** Lets a baton wake this waiter, unless it has entered directly behind the holder, who knows nothing of it. */
+    final void listenForBaton(Runnable wake) {
+        if (enteredBehindWaiter && relay.isEmpty()) {
+            relay = Optional.of(
+                    new EtcdRelay(etcd, session.inbox(), etcd.layout().mutexPrefix(name), key(), revision, wake));
+            relay.ifPresent(EtcdRelay::listen);
+        }
+    }
+
+    /** Empty unless this entry has listened for a baton. */
+    final Optional<EtcdRelay> relay() {
+        return relay;
     }
 
     // ---- the queue of a mutex ---------------------------------------------------------------------------------------
@@ -158,6 +177,7 @@ class EtcdQueueEntry {
     /** Reads the position from the reply to a put that has created the key. */
     CompletableFuture<Position> entered(long lease, TxnResponse reply) {
         GetResponse newest = reply.getGetResponses().get(0);
+        enteredBehindWaiter = newest.getCount() > 2;
         return CompletableFuture.completedFuture(
                 position(newest.getKvs(), newest.getHeader().getRevision()));
     }
@@ -180,7 +200,7 @@ class EtcdQueueEntry {
                         "release",
                         () -> withTombstone
                                 ? etcd.leaveWithTombstone(keys, lease).thenAccept(reply -> {})
-                                : session.queues().leave(keys, revision, lease));
+                                : session.queues().leave(keys, revision, lease, relay.flatMap(EtcdRelay::toPass)));
     }
 
     /**
@@ -198,13 +218,24 @@ class EtcdQueueEntry {
      */
     private CompletableFuture<Position> queryPredecessor(Predecessor before, long lease, EtcdKeys keys) {
         return session.calls()
-                .call("lock query", () -> etcd.newestUnlessUnchanged(keys, revision, before))
+                .call("lock query", () -> etcd.newestUnlessUnchanged(keys, revision, before, relay.isPresent()))
                 .thenCompose(reply -> {
+                    noteSuccessors(reply.getGetResponses());
                     long readAt = reply.getHeader().getRevision();
                     return reply.isSucceeded()
                             ? CompletableFuture.completedFuture(new Position(revision, Optional.of(before), readAt))
                             : found(lease, keys, reply.getGetResponses().get(0).getKvs(), readAt);
                 });
+    }
+
+    /** The successors come with the read that grants the mutex, because a separate read is too late for a short hold. */
+    private void noteSuccessors(List<GetResponse> reads) {
+        if (reads.size() == 2) {
+            List<KeyValue> upToOwn = reads.get(0).getKvs();
+            if (upToOwn.size() == 1 && upToOwn.get(0).getCreateRevision() == revision) {
+                relay.ifPresent(own -> own.holdsBefore(reads.get(1).getKvs()));
+            }
+        }
     }
 
     private CompletableFuture<Position> found(long lease, EtcdKeys keys, List<KeyValue> newest, long readAt) {
@@ -264,6 +295,7 @@ class EtcdQueueEntry {
 
     /** Deletes the key. If a put of this entry reaches etcd later, it has no effect. */
     final CompletableFuture<Void> remove() {
+        relay.ifPresent(EtcdRelay::stopListening);
         EtcdOwnLease own = ownLease;
         if (own == null && !counted.get()) {
             return CompletableFuture.completedFuture(null);

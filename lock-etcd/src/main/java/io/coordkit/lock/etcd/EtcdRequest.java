@@ -7,6 +7,7 @@ import io.coordkit.lock.etcd.EtcdQueueEntry.Predecessor;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.Renewal;
+import io.etcd.jetcd.Watch;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -26,10 +27,13 @@ final class EtcdRequest implements Candidacy {
     private final EtcdLockBackend backend;
     private final String name;
     private final Duration ttl;
+    private final Runnable wake;
     private final EtcdWatch watch;
     private final Function<EtcdSession, EtcdQueueEntry> newEntry;
     private final AtomicReference<@Nullable EtcdQueueEntry> entry = new AtomicReference<>();
     private volatile boolean behindOthers;
+    /** When the last call began that found a key ahead, by the backend's ticker. */
+    private volatile long waitedAt;
     /** The end of the last lease that etcd has acknowledged, by the backend's ticker. */
     private volatile long keptUntil;
 
@@ -38,14 +42,22 @@ final class EtcdRequest implements Candidacy {
             EtcdLockBackend backend,
             String name,
             Duration ttl,
-            EtcdWatch watch,
+            Watch watches,
+            Runnable wake,
             Function<EtcdSession, EtcdQueueEntry> newEntry) {
         this.backend = backend;
         this.name = name;
         this.ttl = ttl;
-        this.watch = watch;
+        this.wake = wake;
+        this.watch = new EtcdWatch(watches, this::keyAheadIsGone);
         this.newEntry = newEntry;
         this.keptUntil = backend.now();
+    }
+
+    private void keyAheadIsGone() {
+        Optional.ofNullable(entry.get())
+                .flatMap(EtcdQueueEntry::relay)
+                .ifPresentOrElse(EtcdRelay::wakeUnlessBatonArrives, wake);
     }
 
     Duration ttl() {
@@ -77,14 +89,21 @@ final class EtcdRequest implements Candidacy {
         }
         EtcdQueueEntry current = last;
         if (current == null || current.session().isGone()) {
+            Optional.ofNullable(last).flatMap(EtcdQueueEntry::relay).ifPresent(EtcdRelay::stopListening);
             current = newEntry.apply(backend.sessionFor(this));
             entry.set(current);
         }
         EtcdQueueEntry own = current;
         EtcdSession session = own.session();
-        CompletableFuture<Position> position = own.request();
+        // A baton may have been on its way for long. It proves only as much as an answer to the last call would.
+        boolean hasBaton = calledAt - waitedAt < pollInterval().toNanos()
+                && own.relay().map(EtcdRelay::acceptBaton).orElse(false);
+        long askedAt = hasBaton ? waitedAt : calledAt;
+        CompletableFuture<Position> position = hasBaton
+                ? CompletableFuture.completedFuture(new Position(own.revision(), Optional.empty(), own.revision()))
+                : own.request();
         CompletableFuture<Void> alive = session.refresh().exceptionally(failure -> null);
-        return position.thenCombine(alive, (found, checked) -> answer(own, found, calledAt))
+        return position.thenCombine(alive, (found, checked) -> answer(own, found, askedAt, calledAt))
                 .exceptionallyCompose(failure -> {
                     if (EtcdFailures.isLeaseGone(failure)) {
                         session.markGone();
@@ -114,7 +133,8 @@ final class EtcdRequest implements Candidacy {
         });
     }
 
-    private Answer answer(EtcdQueueEntry own, Position position, long calledAt) {
+    /** @param askedAt a time at or after which the entry had this position */
+    private Answer answer(EtcdQueueEntry own, Position position, long askedAt, long calledAt) {
         EtcdSession session = own.session();
         if (session.isGone()) {
             throw new EtcdFailures.LeaseGone(null);
@@ -123,15 +143,26 @@ final class EtcdRequest implements Candidacy {
             Predecessor ahead = position.predecessor().get();
             // A key with a lease of its own can be from a session that this client has forgotten.
             behindOthers = ahead.lease() == EtcdLayout.leaseOf(ahead.key()) && !backend.owns(ahead.lease());
+            waitedAt = calledAt;
+            own.listenForBaton(wake);
             watch.follow(ahead.key(), position.readAt(), () -> own.stillExists(ahead));
-            return new Answer.Pending(ttl.dividedBy(3)); // the next request also keeps the lease alive
+            return new Answer.Pending(pollInterval()); // the next request also keeps the lease alive
         }
-        Duration validFor = session.validFor(calledAt);
+        Duration validFor = session.validFor(askedAt).minusNanos(calledAt - askedAt);
         if (validFor.isNegative() || validFor.isZero()) {
             throw new BackendUnreachableException("etcd did not confirm the lease within the TTL", null);
         }
-        watch.stop();
+        if (own.relay().isPresent()) {
+            own.relay().get().stopListening();
+            watch.stopAfter(EtcdRelay.BATON_DELAY); // the caller comes first
+        } else {
+            watch.stop();
+        }
         return new Answer.Granted(position.grant(), validFor);
+    }
+
+    private Duration pollInterval() {
+        return ttl.dividedBy(3);
     }
 
     /** Only the key of a request of this client can be one that is being released. */

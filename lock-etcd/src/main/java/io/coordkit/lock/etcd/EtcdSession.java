@@ -31,6 +31,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class EtcdSession {
     private static final int KEEP_ALIVES_PER_TTL = 4;
+    private static final Duration INBOX_IDLE_TIME = Duration.ofSeconds(4);
     /**
      * The value of {@link #entries} after the lease was revoked. The value is so low that it stays negative even if
      * entries are added later.
@@ -39,6 +40,7 @@ final class EtcdSession {
 
     private final Lease leases;
     private final EtcdGroupCommit queues;
+    private final EtcdInbox inbox;
     private final Duration ttl;
     private final LongSupplier ticker;
     private final EtcdLockCalls calls;
@@ -55,6 +57,7 @@ final class EtcdSession {
     EtcdSession(Client client, EtcdTransactions transactions, Duration ttl, LongSupplier ticker) {
         this.leases = client.getLeaseClient();
         this.queues = new EtcdGroupCommit(transactions);
+        this.inbox = new EtcdInbox(client.getWatchClient(), transactions.layout(), INBOX_IDLE_TIME);
         this.ttl = ttl;
         this.ticker = ticker;
         this.calls = EtcdLockCalls.within(ttl);
@@ -89,6 +92,10 @@ final class EtcdSession {
     /** The changes of mutex queues under this lease. */
     EtcdGroupCommit queues() {
         return queues;
+    }
+
+    EtcdInbox inbox() {
+        return inbox;
     }
 
     /** The id of the lease. Completes when etcd has granted the lease. */
@@ -248,6 +255,7 @@ final class EtcdSession {
      */
     CompletableFuture<Void> close() {
         retired = true;
+        inbox.close();
         if (gone || !lease.isDone() || !entries.compareAndSet(0, REVOKED)) {
             return CompletableFuture.completedFuture(null);
         }

@@ -17,8 +17,10 @@ import io.etcd.jetcd.options.GetOption.SortTarget;
 import io.etcd.jetcd.options.PutOption;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
@@ -58,7 +60,10 @@ final class EtcdTransactions {
      */
     CompletableFuture<List<TxnResponse>> change(List<CreatedKey> leaving, List<EtcdKeys> entering, long lease) {
         List<Op> steps = new ArrayList<>();
-        leaving.forEach(key -> steps.add(key.deletion()));
+        Set<Long> receivers = new HashSet<>(); // etcd refuses a transaction that writes an inbox twice
+        for (CreatedKey key : leaving) {
+            steps.add(deletion(key, key.baton().filter(baton -> receivers.add(EtcdLayout.leaseOf(baton.key())))));
+        }
         entering.forEach(keys -> steps.add(Op.txn(
                 new Cmp[] {createdAt(keys.own(), 0), createdAt(keys.tombstone(), 0)},
                 new Op[] {
@@ -77,14 +82,30 @@ final class EtcdTransactions {
      *
      * @param revision the revision at which the key was created, or 0 if it is unknown. If it is known, a later
      *     candidate with the same key is not deleted
+     * @param baton what the candidate passes to the next one
      */
-    record CreatedKey(ByteSequence key, long revision) {
-        private Op deletion() {
-            Op delete = Op.delete(key, DeleteOption.DEFAULT);
-            return revision == 0
-                    ? delete
-                    : Op.txn(new Cmp[] {createdAt(key, revision)}, new Op[] {delete}, new Op[] {});
-        }
+    record CreatedKey(ByteSequence key, long revision, Optional<EtcdBaton> baton) {}
+
+    private Op deletion(CreatedKey leaving, Optional<EtcdBaton> baton) {
+        Op delete = Op.delete(leaving.key(), DeleteOption.DEFAULT);
+        Op[] steps = baton.map(next -> new Op[] {delete, passing(next)}).orElse(new Op[] {delete});
+        return leaving.revision() == 0
+                ? delete
+                : Op.txn(new Cmp[] {createdAt(leaving.key(), leaving.revision())}, steps, new Op[] {});
+    }
+
+    /** The waiter's lease exists if its key does. */
+    private Op passing(EtcdBaton baton) {
+        long lease = EtcdLayout.leaseOf(baton.key());
+        return Op.txn(
+                new Cmp[] {createdAt(baton.key(), baton.revision())},
+                new Op[] {putUnder(lease, layout.inbox(lease), baton.encode())},
+                new Op[] {});
+    }
+
+    /** Reads the oldest keys of a queue that were created after the given revision. */
+    CompletableFuture<GetResponse> successors(ByteSequence candidates, long revision) {
+        return kv.get(candidates, oldestAfter(revision));
     }
 
     /**
@@ -100,13 +121,19 @@ final class EtcdTransactions {
     /**
      * Succeeds if the candidate's key and the key ahead of it both still exist. Otherwise reads the same as
      * {@link #newest}.
+     *
+     * @param withSuccessors whether a second result then has the {@link #successors}
      */
-    CompletableFuture<TxnResponse> newestUnlessUnchanged(EtcdKeys keys, long revision, Predecessor before) {
+    CompletableFuture<TxnResponse> newestUnlessUnchanged(
+            EtcdKeys keys, long revision, Predecessor before, boolean withSuccessors) {
+        Op newest = Op.get(
+                keys.candidates(), newestTwo().withMaxCreateRevision(revision).build());
         return kv.txn()
                 .If(createdAt(keys.own(), revision), createdAt(before.key(), before.revision()))
-                .Else(Op.get(
-                        keys.candidates(),
-                        newestTwo().withMaxCreateRevision(revision).build()))
+                .Else(
+                        withSuccessors
+                                ? new Op[] {newest, Op.get(keys.candidates(), oldestAfter(revision))}
+                                : new Op[] {newest})
                 .commit();
     }
 
@@ -280,6 +307,17 @@ final class EtcdTransactions {
 
     static Cmp changedAt(ByteSequence key, long revision) {
         return new Cmp(key, Cmp.Op.EQUAL, CmpTarget.modRevision(revision));
+    }
+
+    private static GetOption oldestAfter(long revision) {
+        return GetOption.builder()
+                .isPrefix(true)
+                .withKeysOnly(true)
+                .withMinCreateRevision(revision + 1)
+                .withSortField(SortTarget.CREATE)
+                .withSortOrder(SortOrder.ASCEND)
+                .withLimit(EtcdBaton.MOST_WAITERS)
+                .build();
     }
 
     private static GetOption.Builder newestTwo() {

@@ -67,6 +67,14 @@ final class EtcdWatch {
         }
     }
 
+    /** As {@link #stop}, but the work of closing the watch is done after the delay. */
+    void stopAfter(Duration delay) {
+        Subscription over = current.getAndSet(null);
+        if (over != null) {
+            EtcdLockCalls.later(delay, over::end);
+        }
+    }
+
     private final class Subscription implements Watch.Listener {
         private final ByteSequence key;
         private final long readAt;

@@ -9,6 +9,7 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.kv.TxnResponse;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -77,12 +78,22 @@ class EtcdGroupCommitTest {
     void refusedChange_doesNotAffectOthers() throws Exception {
         EtcdKeys other = next("refused");
         EtcdKeys refused = new EtcdKeys(other.candidates(), ByteSequence.EMPTY, other.tombstone());
-        CompletableFuture<Void> left = queues.leave(next("left"), 0, lease);
-        CompletableFuture<Void> notLeft = queues.leave(refused, 0, lease);
+        CompletableFuture<Void> left = queues.leave(next("left"), 0, lease, Optional.empty());
+        CompletableFuture<Void> notLeft = queues.leave(refused, 0, lease, Optional.empty());
         CompletableFuture<TxnResponse> entered = queues.enter(next("entered"), lease);
         assertThat(revision(entered)).isPositive();
         assertThat(left.get(1, TimeUnit.MINUTES)).isNull();
         assertThatThrownBy(() -> notLeft.get(1, TimeUnit.MINUTES)).hasMessageContaining("key is not provided");
+    }
+
+    @Test
+    void refusedBaton_doesNotPreventTheRelease() throws Exception {
+        EtcdKeys keys = next("sku");
+        long first = revision(queues.enter(keys, lease));
+        String candidate = EtcdLayout.candidateOf(keys.own());
+        EtcdBaton tooLarge = new EtcdBaton("q".repeat(850_000) + "/", List.of(new EtcdBaton.Successor(candidate, 1)));
+        queues.leave(keys, first, lease, Optional.of(tooLarge)).get(1, TimeUnit.MINUTES);
+        assertThat(revision(queues.enter(keys, lease))).isGreaterThan(first);
     }
 
     /** A client can repeat a release whose answer was lost, and so can the network. */
@@ -90,9 +101,9 @@ class EtcdGroupCommitTest {
     void repeatedRelease_doesNotAffectLaterCandidateWithSameKey() throws Exception {
         EtcdKeys keys = next("sku");
         long first = revision(queues.enter(keys, lease));
-        queues.leave(keys, first, lease).get(1, TimeUnit.MINUTES);
+        queues.leave(keys, first, lease, Optional.empty()).get(1, TimeUnit.MINUTES);
         long second = revision(queues.enter(keys, lease));
-        queues.leave(keys, first, lease).get(1, TimeUnit.MINUTES);
+        queues.leave(keys, first, lease, Optional.empty()).get(1, TimeUnit.MINUTES);
         assertThat(revision(queues.enter(keys, lease))).isEqualTo(second).isGreaterThan(first);
     }
 
@@ -101,9 +112,9 @@ class EtcdGroupCommitTest {
     void unansweredRepetitionOfRelease_doesNotPreventLaterCandidateWithSameKey() throws Exception {
         EtcdKeys keys = next("sku");
         long first = revision(queues.enter(keys, lease));
-        queues.leave(keys, first, lease).get(1, TimeUnit.MINUTES);
+        queues.leave(keys, first, lease, Optional.empty()).get(1, TimeUnit.MINUTES);
         network.hold();
-        var unused = queues.leave(keys, first, lease);
+        var unused = queues.leave(keys, first, lease, Optional.empty());
         awaitUnanswered(3);
         network.pass();
         assertThat(revision(queues.enter(keys, lease))).isGreaterThan(first);

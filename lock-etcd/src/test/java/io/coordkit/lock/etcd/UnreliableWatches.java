@@ -24,7 +24,12 @@ final class UnreliableWatches implements ClientInterceptor {
     private volatile boolean losesEvents;
 
     /** The call of one watch. */
-    record Stream(WatchRequest request, Runnable send, Runnable cut, CompletableFuture<?> created) {
+    record Stream(
+            WatchRequest request,
+            Runnable send,
+            Runnable cut,
+            CompletableFuture<?> created,
+            CompletableFuture<?> ended) {
         /** Sends the request, and returns when the client has etcd's notice that the watch exists. */
         void create() throws Exception {
             send.run();
@@ -54,6 +59,7 @@ final class UnreliableWatches implements ClientInterceptor {
     @Override
     public <Q, A> ClientCall<Q, A> interceptCall(MethodDescriptor<Q, A> method, CallOptions options, Channel next) {
         CompletableFuture<Void> created = new CompletableFuture<>();
+        CompletableFuture<Void> ended = new CompletableFuture<>();
         return new SimpleForwardingClientCall<>(next.newCall(method, options)) {
             private volatile boolean isCut;
 
@@ -74,6 +80,7 @@ final class UnreliableWatches implements ClientInterceptor {
                             public void onClose(Status status, Metadata trailers) {
                                 super.onClose(
                                         isCut ? Status.UNAVAILABLE.withDescription("io exception") : status, trailers);
+                                ended.complete(null);
                                 if (method.getType() == MethodDescriptor.MethodType.UNARY) {
                                     otherAnswers.incrementAndGet();
                                 }
@@ -85,7 +92,7 @@ final class UnreliableWatches implements ClientInterceptor {
             @Override
             public void sendMessage(Q message) {
                 if (message instanceof WatchRequest request) {
-                    requested.add(new Stream(request, () -> super.sendMessage(message), this::cut, created));
+                    requested.add(new Stream(request, () -> super.sendMessage(message), this::cut, created, ended));
                 } else {
                     super.sendMessage(message);
                 }

@@ -18,6 +18,7 @@ import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.Locks;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.EtcdServer;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.testkit.server.TestCertificates;
@@ -25,6 +26,7 @@ import io.etcd.jetcd.Auth;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.auth.Permission;
+import io.etcd.jetcd.options.GetOption;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -63,7 +66,8 @@ class EtcdAccountTest {
             for (String user : List.of("root", "client", "shop", "rotating", "demoted")) {
                 auth.userAdd(bytes(user), bytes("first")).join();
                 auth.roleAdd(bytes(user)).join();
-                auth.roleGrantPermission(bytes(user), bytes(user + "/"), bytes(user + "0"), Permission.Type.READWRITE)
+                auth.roleGrantPermission(
+                                bytes(user), bytes(user + "/ck/"), bytes(user + "/ck0"), Permission.Type.READWRITE)
                         .join();
                 auth.userGrantRole(bytes(user), bytes(user)).join();
             }
@@ -154,6 +158,29 @@ class EtcdAccountTest {
     }
 
     @Test
+    void rightsOnTheKeysUnderCk_sufficeForHandOversInAQueue() throws Exception {
+        Map<String, String> values = Map.of("user", "shop", "password", "first", "key-prefix", "shop", "fair", "true");
+        try (LockClient locks = Locks.open(uri, settings("", values), CoordObserver.NONE)) {
+            Hold first = locks.mutex("queue").acquire(MAX_WAIT);
+            List<CompletableFuture<Void>> waiters = IntStream.range(0, 5)
+                    .mapToObj(waiter ->
+                            locks.mutex("queue").acquireAsync(MAX_WAIT).thenAccept(Hold::close))
+                    .toList();
+            Patiently.await("five waiters", MAX_WAIT, () -> countKeys("shop/ck/l/5/queue/") == 6);
+            first.close();
+            waiters.forEach(CompletableFuture::join);
+            assertThat(countKeys("shop/ck/w/")).as("batons").isOne();
+        }
+    }
+
+    private static long countKeys(String prefix) {
+        return root.getKVClient()
+                .get(bytes(prefix), GetOption.builder().isPrefix(true).build())
+                .join()
+                .getCount();
+    }
+
+    @Test
     void prefixOfAnotherAccount_isRefusedAtTheStart() {
         Map<String, String> account = Map.of("user", "shop", "password", "first", "key-prefix", "client");
         assertThatThrownBy(() -> Locks.open(uri, settings("", account), CoordObserver.NONE))
@@ -172,7 +199,8 @@ class EtcdAccountTest {
         Map<String, String> account = Map.of("user", "demoted", "password", "first", "key-prefix", "demoted");
         try (Application application = Application.open(account)) {
             root.getAuthClient()
-                    .roleGrantPermission(bytes("demoted"), bytes("demoted/"), bytes("demoted0"), Permission.Type.READ)
+                    .roleGrantPermission(
+                            bytes("demoted"), bytes("demoted/ck/"), bytes("demoted/ck0"), Permission.Type.READ)
                     .join();
             List<ThrowingCallable> writes = List.of(
                     () -> application.locks().readWrite("job").write().tryAcquire(),
