@@ -105,7 +105,7 @@ final class OpenBranches {
 
     Set<BranchXid> prepared() {
         return open.values().stream()
-                .filter(XaBranch::isPrepared)
+                .filter(branch -> branch.isPrepared() || branch.hasDecided())
                 .map(XaBranch::xid)
                 .collect(Collectors.toUnmodifiableSet());
     }

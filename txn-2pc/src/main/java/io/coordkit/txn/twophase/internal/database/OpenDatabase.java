@@ -234,7 +234,10 @@ public final class OpenDatabase implements BranchEndpoint {
         return open.all();
     }
 
-    /** The prepared branches whose connections this process has. */
+    /**
+     * The branches whose connections this process keeps for the second phase: the prepared ones, and those that have
+     * committed with the decision. If that phase runs elsewhere, a scan must close their connections.
+     */
     public Set<BranchXid> heldPrepared() {
         return open.prepared();
     }
