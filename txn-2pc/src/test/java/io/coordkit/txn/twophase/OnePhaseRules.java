@@ -183,12 +183,15 @@ abstract class OnePhaseRules extends TwoPhaseRecoveryRules {
             TwoPhase coordinator = inOnePhase(process);
             String id = gid + after;
             String item = "a" + after;
-            Outcome<String> expected = after
-                    ? new Outcome.Committed<>(id, item)
-                    : new Outcome.Aborted<>(id, "database 'orders' did not commit it");
+            String reason = "database 'orders' did not commit it";
+            List<Outcome<String>> expected = after
+                    ? List.of(new Outcome.Committed<>(id, item))
+                    : List.of( // not every driver's error shows that the connection is lost
+                            new Outcome.Aborted<>(id, reason),
+                            new Outcome.Aborted<>(id, reason + ", because the connection to it was lost"));
             assertThat(alone(coordinator, id, item))
                     .as("without the database's own words")
-                    .isEqualTo(expected);
+                    .isIn(expected);
             assertThat(process.hasFired()).isTrue();
             assertThat(coordinator
                             .outcome(gid + after)
