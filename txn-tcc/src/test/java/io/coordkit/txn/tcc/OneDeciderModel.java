@@ -2,6 +2,7 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.txn.tcc.OneDeciderState.Entry;
 import io.coordkit.txn.tcc.OneDeciderState.Guarded;
+import io.coordkit.txn.tcc.OneDeciderState.LastBranch;
 import io.coordkit.txn.tcc.OneDeciderState.Run;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -11,10 +12,12 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Predicate;
 
 /**
  * All sequences of events for one transaction. Messages are lost, repeated and late. Coordinators die or are taken for
- * dead. The deadline passes, and participants ask at any time. The model is small enough to be checked completely.
+ * dead. The deadline passes, and participants ask at any time. The first coordinator may use last-resource commit. The
+ * model is small enough to be checked completely.
  */
 final class OneDeciderModel {
     private static final int ALL = 3;
@@ -42,6 +45,10 @@ final class OneDeciderModel {
 
     int size() {
         return reached.size();
+    }
+
+    boolean reaches(Predicate<OneDeciderState> wanted) {
+        return reached.keySet().stream().anyMatch(wanted);
     }
 
     /** The states in which the rule is broken. */
@@ -84,7 +91,41 @@ final class OneDeciderModel {
         } else if (state.gone() && fault == OneDeciderFault.CLAIMANT_CANCELS_WHAT_IS_UNDECIDED) {
             next.add(state.told(Entry.ABORT));
         }
+        if (state.last() == LastBranch.INSERTED) {
+            next.removeIf(after -> after.entry() != state.entry()); // these writes wait for the row's lock
+        }
+        lastBranch(state, next);
         return next;
+    }
+
+    /** The server runs the last branch's request, whether or not its coordinator still waits. */
+    private void lastBranch(OneDeciderState state, List<OneDeciderState> next) {
+        if (state.last() == LastBranch.SENT) {
+            next.add(state.with(LastBranch.NOT_COMMITTED));
+            boolean inTime = !state.late() || fault == OneDeciderFault.LAST_RESOURCE_COMMITS_AFTER_THE_DEADLINE;
+            if (state.entry() == Entry.NONE && inTime) {
+                next.add(state.with(LastBranch.INSERTED));
+            } else if (fault == OneDeciderFault.LAST_RESOURCE_COMMITS_WITHOUT_ITS_ROW) {
+                next.add(state.with(LastBranch.COMMITTED));
+            }
+        } else if (state.last() == LastBranch.INSERTED) {
+            next.add(state.with(LastBranch.NOT_COMMITTED));
+            next.add(state.with(LastBranch.COMMITTED).with(Entry.COMMIT));
+        }
+    }
+
+    private void awaitLastBranch(OneDeciderState state, int run, List<OneDeciderState> next) {
+        next.add(state.with(run, Run.DEAD));
+        next.add(state.with(run, Run.ABORT_SENT)); // after any doubt
+        if (state.last() == LastBranch.COMMITTED) {
+            next.add(state.with(run, Run.TOLD).told(Entry.COMMIT));
+        } else if (state.last() == LastBranch.NOT_COMMITTED) {
+            next.add(state.with(run, Run.COMMIT_SENT)); // the branch is prepared instead
+        }
+        // Even after the deadline, when no insert can begin any more, a read misses an uncommitted row.
+        if (fault == OneDeciderFault.DOUBT_IS_RESOLVED_BY_A_PLAIN_READ && state.late()) {
+            next.add(state.with(run, Run.TOLD).told(state.entry() == Entry.COMMIT ? Entry.COMMIT : Entry.ABORT));
+        }
     }
 
     private void run(OneDeciderState state, int run, List<OneDeciderState> next) {
@@ -97,11 +138,15 @@ final class OneDeciderModel {
                     OneDeciderState sent = state.with(run, Run.COMMIT_SENT);
                     boolean hasty = fault == OneDeciderFault.CONFIRM_IS_SENT_BEFORE_THE_DECISION;
                     next.add(hasty ? sent.told(Entry.COMMIT) : sent);
+                    if (run == 0) {
+                        next.add(state.with(run, Run.AWAITS_LAST_BRANCH).with(LastBranch.SENT));
+                    }
                 }
                 if (fault == OneDeciderFault.BEGINNER_CANCELS_WITHOUT_A_RECORD) {
                     next.add(state.with(run, Run.TOLD).told(Entry.ABORT));
                 }
             }
+            case AWAITS_LAST_BRANCH -> awaitLastBranch(state, run, next);
             case COMMIT_SENT -> {
                 next.add(state.with(run, Run.DEAD_COMMIT_SENT));
                 OneDeciderState written = written(state, Entry.COMMIT);
@@ -171,7 +216,8 @@ final class OneDeciderModel {
             next.add(state.with(Entry.NONE));
         }
         boolean confirmed = state.guards().stream().allMatch(row -> row == Guarded.CONFIRMED);
-        boolean quiet = state.runs().stream().allMatch(run -> run == Run.TOLD || run == Run.DEAD);
+        boolean quiet = state.runs().stream().allMatch(run -> run == Run.TOLD || run == Run.DEAD)
+                && state.last() != LastBranch.SENT;
         if (state.entry() == Entry.COMMIT && confirmed && quiet) {
             next.add(state.with(Entry.NONE));
         }

@@ -2,6 +2,8 @@ package io.coordkit.txn.tcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.txn.tcc.OneDeciderState.LastBranch;
+import io.coordkit.txn.tcc.OneDeciderState.Run;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -13,6 +15,10 @@ class OneDeciderModelTest {
         OneDeciderModel model = new OneDeciderModel(OneDeciderFault.NONE).explore();
         System.out.println("One decider: " + model.size() + " states looked at");
         assertThat(model.size()).isGreaterThan(1_000);
+        assertThat(model.reaches(state ->
+                        state.last() == LastBranch.COMMITTED && state.runs().get(0) == Run.ABORT_SENT))
+                .as("a last-resource commit whose answer is lost")
+                .isTrue();
         assertThat(model.inconsistent()).isEmpty();
         assertThat(model.stuck()).isEmpty();
     }

@@ -11,6 +11,7 @@ import java.util.List;
  * @param runs the progress of each coordinator's run
  * @param acks the branches that have acknowledged their try to each coordinator, as bits
  * @param guards the rows of the branches' guards
+ * @param last the last-resource commit of the first coordinator. The second one prepares all its branches
  * @param confirms whether confirms were sent or a caller got "committed"; from then on, confirms can arrive at any time
  * @param cancels the same for cancels and "aborted"
  */
@@ -21,6 +22,7 @@ record OneDeciderState(
         List<Run> runs,
         List<Integer> acks,
         List<Guarded> guards,
+        LastBranch last,
         boolean confirms,
         boolean cancels) {
     static final OneDeciderState START = new OneDeciderState(
@@ -30,6 +32,7 @@ record OneDeciderState(
             List.of(Run.IDLE, Run.IDLE),
             List.of(0, 0),
             List.of(Guarded.NOTHING, Guarded.NOTHING),
+            LastBranch.NOT_ASKED,
             false,
             false);
 
@@ -44,6 +47,7 @@ record OneDeciderState(
     enum Run {
         IDLE,
         TRYING,
+        AWAITS_LAST_BRANCH,
         COMMIT_SENT,
         ABORT_SENT,
         TOLD,
@@ -59,9 +63,19 @@ record OneDeciderState(
         CANCELLED
     }
 
+    /** A further branch, in the log's database, that inserts the commit. Its request may arrive at any later time. */
+    enum LastBranch {
+        NOT_ASKED,
+        SENT,
+        /** Reads do not see its row yet, and other writes of that row wait. */
+        INSERTED,
+        COMMITTED,
+        NOT_COMMITTED
+    }
+
     /** Whether all answers agree, and all branches have gone the same way. */
     boolean isConsistent() {
-        boolean confirmed = confirms || guards.contains(Guarded.CONFIRMED);
+        boolean confirmed = confirms || guards.contains(Guarded.CONFIRMED) || last == LastBranch.COMMITTED;
         boolean cancelled = cancels || guards.contains(Guarded.CANCELLED);
         return !(confirmed && cancelled);
     }
@@ -71,28 +85,40 @@ record OneDeciderState(
     }
 
     OneDeciderState with(Entry newEntry) {
-        return new OneDeciderState(newEntry, late, gone, runs, acks, guards, confirms, cancels);
+        return new OneDeciderState(newEntry, late, gone, runs, acks, guards, last, confirms, cancels);
     }
 
     OneDeciderState with(int run, Run phase) {
-        return new OneDeciderState(entry, late, gone, set(runs, run, phase), acks, guards, confirms, cancels);
+        return new OneDeciderState(entry, late, gone, set(runs, run, phase), acks, guards, last, confirms, cancels);
     }
 
     OneDeciderState with(int branch, Guarded row) {
-        return new OneDeciderState(entry, late, gone, runs, acks, set(guards, branch, row), confirms, cancels);
+        return new OneDeciderState(entry, late, gone, runs, acks, set(guards, branch, row), last, confirms, cancels);
+    }
+
+    OneDeciderState with(LastBranch newLast) {
+        return new OneDeciderState(entry, late, gone, runs, acks, guards, newLast, confirms, cancels);
     }
 
     OneDeciderState acknowledged(int run, int branch) {
         return new OneDeciderState(
-                entry, late, gone, runs, set(acks, run, acks.get(run) | (1 << branch)), guards, confirms, cancels);
+                entry,
+                late,
+                gone,
+                runs,
+                set(acks, run, acks.get(run) | (1 << branch)),
+                guards,
+                last,
+                confirms,
+                cancels);
     }
 
     OneDeciderState pastDeadline() {
-        return new OneDeciderState(entry, true, gone, runs, acks, guards, confirms, cancels);
+        return new OneDeciderState(entry, true, gone, runs, acks, guards, last, confirms, cancels);
     }
 
     OneDeciderState withoutLease() {
-        return new OneDeciderState(entry, late, true, runs, acks, guards, confirms, cancels);
+        return new OneDeciderState(entry, late, true, runs, acks, guards, last, confirms, cancels);
     }
 
     /** A coordinator carries out the entry and answers its caller. */
@@ -104,6 +130,7 @@ record OneDeciderState(
                 runs,
                 acks,
                 guards,
+                last,
                 confirms || standing == Entry.COMMIT,
                 cancels || standing == Entry.ABORT);
     }
