@@ -35,7 +35,7 @@ test: maven ## test every rule once; MODULE=lock-redis tests one module, with it
 compatibility: ## run the last release's examples and contracts on the current modules, and the tests beside releases and other libraries
 	scripts/released-jars
 	scripts/install-test-servers
-	scripts/run-tests compatibility other-libraries txn-core $(RELEASED) -Dtest.groups=compatibility -Dtest.forks=1
+	scripts/run-tests compatibility other-libraries txn-core txn-2pc $(RELEASED) -Dtest.groups=compatibility -Dtest.forks=1
 
 test-platforms: ## repeat rules on further servers, clients and frameworks, on the newest JDK, and with the oldest client libraries
 	scripts/install-test-servers

@@ -55,7 +55,7 @@ final class CrashDatabases implements AutoCloseable {
     }
 
     /** Waits at most 3 s for a lock. */
-    private String url(int number) {
+    String url(int number) {
         String url = urls.get(number);
         return url
                 + (url.startsWith("jdbc:postgresql:")

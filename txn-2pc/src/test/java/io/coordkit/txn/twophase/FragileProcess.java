@@ -59,6 +59,9 @@ final class FragileProcess {
     private static final Pattern STATEMENT =
             Pattern.compile("(INSERT INTO|UPDATE|DELETE FROM|SELECT .* FROM) \\S+\\.(coordkit_\\w+).*", Pattern.DOTALL);
 
+    /** The point at which a branch commits together with the decision. */
+    static final String DECIDING_COMMIT = "last-resource commit";
+
     /** What dies or is lost. */
     enum Victim {
         PROCESS,
@@ -341,6 +344,8 @@ final class FragileProcess {
             return "XAResource.start";
         } else if (sql.contains("PREPARE TRANSACTION '")) {
             return "XAResource.prepare";
+        } else if (sql.contains("; SAVEPOINT coordkit_decision;")) {
+            return DECIDING_COMMIT;
         }
         return sql.contains("pg_prepared_xacts") ? "XAResource.recover" : "";
     }

@@ -1,13 +1,14 @@
 package io.coordkit.txn.twophase;
 
 import static io.coordkit.txn.twophase.TestShop.MAX_WAIT;
-import static io.coordkit.txn.twophase.TestShop.insert;
 import static io.coordkit.txn.twophase.TestShop.run;
-import static io.coordkit.txn.twophase.TestShop.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.observe.CoordEvent;
+import io.coordkit.testkit.server.PgBouncer;
+import io.coordkit.testkit.server.Servers;
+import io.coordkit.testkit.server.UrlDataSource;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.Outcome;
@@ -19,79 +20,15 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.postgresql.ds.PGSimpleDataSource;
 
 /**
  * When the branch in the log's database commits with the decision, and when it is prepared instead. Either way, the
  * caller sees the same.
  */
-class LastResourceChoiceTest {
-    private final TestShop shop = new TestShop(TestShop.Kind.POSTGRESQL);
-    private final TestShop other = new TestShop(TestShop.Kind.POSTGRESQL);
-
-    @AfterEach
-    void close() {
-        shop.close();
-        other.close();
-    }
-
-    private TwoPhaseCoordinator.Builder builder(String parameters) {
-        return builder(XaDatabase.of("shop", XaSources.of(shop.url() + parameters)));
-    }
-
-    private TwoPhaseCoordinator.Builder builder(XaDatabase database) {
-        return TwoPhaseCoordinator.builder()
-                .log(SqlTxnLog.using(source(shop.url())))
-                .lease(MAX_WAIT)
-                .database(database)
-                .database(XaDatabase.of("other", other.source()));
-    }
-
-    private static PGSimpleDataSource source(String url) {
-        PGSimpleDataSource source = new PGSimpleDataSource();
-        source.setUrl(url);
-        return source;
-    }
-
-    /** Inserts the item into both databases, and then runs the statements in that of the log. */
-    private static TwoPhaseBody<String> both(String item, String... statements) {
-        return tx -> {
-            TwoPhaseFixture.insert(tx, "other", item);
-            write(tx, insert(item));
-            return write(tx, statements);
-        };
-    }
-
-    /** Makes each insert into the log note whether its own transaction has written an item. */
-    private void watchTheLog() {
-        shop.execute(
-                "CREATE TABLE seen (gid TEXT, with_item BOOLEAN, settings TEXT)",
-                "CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql SECURITY DEFINER AS $$ BEGIN INSERT INTO seen"
-                        + " SELECT NEW.gid, EXISTS (SELECT 1 FROM item WHERE id = NEW.gid),"
-                        + " current_setting('synchronous_commit') || ' ' || current_setting('client_min_messages');"
-                        + " RETURN NULL; END $$",
-                "CREATE TRIGGER note AFTER INSERT ON coordkit_txn_log FOR EACH ROW EXECUTE FUNCTION note()");
-    }
-
-    private TwoPhase open(TwoPhaseCoordinator.Builder builder) {
-        TwoPhase coordinator = shop.open(builder);
-        watchTheLog();
-        return coordinator;
-    }
-
-    private void assertCommitted(Outcome<String> outcome, boolean isLastResource) {
-        assertThat(outcome).isInstanceOf(Outcome.Committed.class);
-        assertThat(shop.items()).contains(outcome.gid());
-        assertThat(other.items()).contains(outcome.gid());
-        assertThat(shop.query("SELECT with_item::text FROM seen WHERE gid = '" + outcome.gid() + "'"))
-                .as("whether the branch has inserted the decision")
-                .containsExactly(String.valueOf(isLastResource));
-    }
-
+class LastResourceChoiceTest extends LastResourceFixture {
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -113,6 +50,14 @@ class LastResourceChoiceTest {
     @ValueSource(strings = {"&options=-c%20synchronous_commit=local", "&autosave=always", "&preferQueryMode=simple"})
     void unfitConnection_prepares(String parameters) throws Exception {
         assertCommitted(run(open(builder(parameters)), "a", both("a")), false);
+    }
+
+    @Test
+    void behindPgBouncer_prepares() throws Exception {
+        PgBouncer pooler = closeLater(PgBouncer.start(Servers.shared().postgreSql()));
+        XaDatabase pooled = XaDatabase.of("shop", XaSources.of(pooler.inFrontOf(shop.url())));
+
+        assertCommitted(run(open(builder(pooled)), "a", both("a")), false);
     }
 
     @Test
@@ -153,7 +98,7 @@ class LastResourceChoiceTest {
 
     @Test
     void anotherLogOfTheSameName_getsNoDecision() throws Exception {
-        SqlTxnLog.using(source(other.url())).close();
+        SqlTxnLog.using(new UrlDataSource(other.url())).close();
 
         assertCommitted(run(open(builder("")), "a", both("a")), true);
 
@@ -182,7 +127,7 @@ class LastResourceChoiceTest {
 
         assertCommitted(run(open(builder("")), "a", body), true);
 
-        assertThat(shop.query("SELECT settings FROM seen")).containsExactly("on warning");
+        assertThat(decisions.settings()).containsExactly("on warning");
     }
 
     @Test
@@ -194,7 +139,7 @@ class LastResourceChoiceTest {
 
         assertCommitted(run(open(builder("")), "a", both("a", "SET LOCAL synchronous_commit = local")), true);
 
-        assertThat(shop.query("SELECT settings FROM seen")).containsExactly("on warning");
+        assertThat(decisions.settings()).containsExactly("on warning");
     }
 
     @Test
@@ -227,7 +172,7 @@ class LastResourceChoiceTest {
     private Seen seen(boolean lastResource, Duration timeout, String statement) throws InterruptedException {
         String gid = "run-" + lastResource;
         Queue<CoordEvent> events = new ConcurrentLinkedQueue<>();
-        TwoPhase coordinator = shop.open(builder("").lastResource(lastResource).observer(events::add));
+        TwoPhase coordinator = open(builder("").lastResource(lastResource).observer(events::add));
         run(coordinator, "connect-" + gid, both("connect-" + gid));
         events.clear();
 

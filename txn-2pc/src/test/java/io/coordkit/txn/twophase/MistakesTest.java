@@ -310,13 +310,12 @@ public class MistakesTest {
                 List.of(changes));
     }
 
-    private static MutantLoader.Change in(
-            String type, ElementMatcher<MethodDescription> method, Implementation instead) {
+    static MutantLoader.Change in(String type, ElementMatcher<MethodDescription> method, Implementation instead) {
         return new MutantLoader.Change(
                 fullName(type), right -> right.method(method).intercept(instead));
     }
 
-    private static MutantLoader.Change in(String type, ElementMatcher<MethodDescription> method, Class<?> before) {
+    static MutantLoader.Change in(String type, ElementMatcher<MethodDescription> method, Class<?> before) {
         return new MutantLoader.Change(
                 fullName(type), right -> right.visit(Advice.to(before).on(method)));
     }

@@ -1,18 +1,18 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.testkit.server.Servers;
-import java.util.concurrent.atomic.AtomicInteger;
+import java.util.UUID;
 import javax.sql.XADataSource;
 import org.junit.jupiter.api.Tag;
 
 /** On PostgreSQL, each test with databases of its own. */
 @Tag("conformance")
 class PostgreSqlTwoPhaseTest extends TwoPhaseContract {
-    private static final AtomicInteger DATABASES = new AtomicInteger();
-
     @Override
     XADataSource database() {
-        return XaSources.of(Servers.shared().postgreSql().createDatabase("two_phase_" + DATABASES.incrementAndGet()));
+        return XaSources.of(Servers.shared()
+                .postgreSql()
+                .createDatabase("two_phase_" + UUID.randomUUID().toString().replace('-', '_')));
     }
 
     @Override

@@ -69,7 +69,7 @@ abstract class ReadOnlyBranchRules extends OnePhaseRules {
             }
         });
         assertThat(asked.await(MAX_WAIT.toSeconds(), TimeUnit.SECONDS)).isTrue();
-        await("orders are prepared", () -> prepared(orders).size() == 1);
+        await("orders are prepared", () -> prepared(orders).size() == (preparesOrders() ? 1 : 0));
         // Waits until its lock is free.
         withConnection(stock, connection -> execute(connection, "UPDATE item SET id = 'changed' WHERE id = 'there'"));
         assertThat(prepared(stock)).isEmpty();

@@ -107,8 +107,8 @@ abstract class TwoPhaseContract extends ReadOnlyBranchRules {
         BranchEndpoint unwilling = call -> CompletableFuture.supplyAsync(
                 () -> {
                     await(
-                            "both are prepared",
-                            () -> prepared(orders).size() == 1
+                            "the databases are prepared",
+                            () -> prepared(orders).size() == (preparesOrders() ? 1 : 0)
                                     && prepared(stock).size() == 1);
                     return new BranchReply.Refused(BranchReply.Code.BUSINESS, "not today");
                 },

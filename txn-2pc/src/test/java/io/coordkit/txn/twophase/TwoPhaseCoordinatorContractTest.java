@@ -64,14 +64,17 @@ class TwoPhaseCoordinatorContractTest extends CoordinatorContract {
     @Override
     protected Tcc openCoordinator(String name, Duration lease, TxnLog log, Map<String, BranchEndpoint> participants) {
         TwoPhaseCoordinator.Builder builder = TwoPhaseCoordinator.builder()
-                .log(log)
                 .name(name)
                 .lease(lease)
                 .maxAttempts(20)
                 .retry(RetrySchedule.DEFAULTS.withWaits(ofMillis(20), ofMillis(200)))
                 .callTimeout(ofSeconds(1));
         participants.forEach(builder::participant);
-        return new AsTcc(builder.open());
+        return new AsTcc(open(builder, log));
+    }
+
+    TwoPhase open(TwoPhaseCoordinator.Builder builder, TxnLog log) {
+        return builder.log(log).open();
     }
 
     /** Two-phase commit with the interface of TCC, for remote participants only. */

@@ -77,11 +77,19 @@ abstract class TwoPhaseCrashCases extends CrashCases {
     private static final Point NOWHERE = new Point("nothing", false, Victim.MESSAGE);
     private static final AtomicInteger RUNS = new AtomicInteger();
     private static final Map<String, Set<String>> PASSED = new ConcurrentHashMap<>();
+    private static Supplier<LogDatabase> logs = LogDatabase::embedded;
 
     /** Before all tests; they end after them. */
     static void startOn(SqlServer first, SqlServer second) throws SQLException {
         open(first, second);
         PASSED.clear();
+        logs = LogDatabase::embedded;
+    }
+
+    /** The same for last-resource commit, on PostgreSQL. */
+    static void startWithLogsInFirstDatabase(SqlServer first, SqlServer second) throws SQLException {
+        startOn(first, second);
+        logs = LogDatabase::inFirstDatabase;
     }
 
     /** The course of a transaction. */
@@ -159,6 +167,14 @@ abstract class TwoPhaseCrashCases extends CrashCases {
             JdbcConnectionPool pool =
                     JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID() + ";WRITE_DELAY=0", "sa", "");
             return new LogDatabase(pool, () -> {}, pool::dispose);
+        }
+
+        /** In a schema of its own. */
+        static LogDatabase inFirstDatabase() {
+            String schema = "log" + RUNS.incrementAndGet();
+            String url = databases().url(0);
+            Jdbi.create(url).useHandle(handle -> handle.execute("CREATE SCHEMA " + schema));
+            return new LogDatabase(new UrlDataSource(url + "&currentSchema=" + schema), () -> {}, () -> {});
         }
 
         static LogDatabase on(SqlServer server) {
@@ -434,12 +450,12 @@ abstract class TwoPhaseCrashCases extends CrashCases {
         }
     }
 
-    private static Set<String> passed(Scenario scenario, int branches) {
+    static Set<String> passed(Scenario scenario, int branches) {
         return PASSED.computeIfAbsent(scenario + " " + branches, any -> unhurt(scenario, branches));
     }
 
     private static Set<String> unhurt(Scenario scenario, int branches) {
-        try (Play play = new Play(scenario, branches, NOWHERE, 0, unhurt -> {}, LogDatabase.embedded())) {
+        try (Play play = new Play(scenario, branches, NOWHERE, 0, unhurt -> {}, logs.get())) {
             play.play();
             play.recover();
             return play.process().passed().keySet();
@@ -464,9 +480,9 @@ abstract class TwoPhaseCrashCases extends CrashCases {
         List<Callable<Duration>> runs = new ArrayList<>();
         for (Point point : TestSize.everyNth(11, scenario, scenario.points())) {
             if (passed.contains(point.key())) {
-                runs.add(() -> run(scenario, branches, point, 1, CrashCases::kill, LogDatabase::embedded));
+                runs.add(() -> run(scenario, branches, point, 1, CrashCases::kill, logs));
                 if (branches == MAX_BRANCHES && scenario.isAboutAll(point.what())) {
-                    runs.add(() -> run(scenario, branches, point, branches, CrashCases::kill, LogDatabase::embedded));
+                    runs.add(() -> run(scenario, branches, point, branches, CrashCases::kill, logs));
                 }
             }
         }
@@ -538,9 +554,8 @@ abstract class TwoPhaseCrashCases extends CrashCases {
         assertThat(kills).isPositive();
     }
 
-    private static void suffers(Scenario scenario, int branches, Point point, Consumer<SqlServer> blow)
-            throws Exception {
-        assertThat(run(scenario, branches, point, 1, blow, LogDatabase::embedded))
+    static void suffers(Scenario scenario, int branches, Point point, Consumer<SqlServer> blow) throws Exception {
+        assertThat(run(scenario, branches, point, 1, blow, logs))
                 .as("%s, %s", scenario, point)
                 .isPositive();
     }

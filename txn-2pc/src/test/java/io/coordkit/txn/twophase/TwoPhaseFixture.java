@@ -26,6 +26,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
 import javax.transaction.xa.XAException;
@@ -51,17 +52,30 @@ abstract class TwoPhaseFixture {
 
     final String gid = "gid-" + UUID.randomUUID();
     final List<AutoCloseable> opened = new ArrayList<>();
-    final JdbcConnectionPool logDatabase = JdbcConnectionPool.create(
+    private final JdbcConnectionPool embedded = JdbcConnectionPool.create(
             "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;WRITE_DELAY=0", "sa", "");
-    final TxnLog log = SqlTxnLog.using(logDatabase);
     /** How often coordinators have asked for a connection to the orders. Each scan for branches in doubt does so. */
     private final AtomicInteger looks = new AtomicInteger();
 
     XaDatabase orders = XaDatabase.of("orders", new JdbcDataSource());
     XaDatabase stock = orders;
+    DataSource logDatabase = embedded;
+
+    @SuppressWarnings("NullAway.Init") // it may need the orders
+    TxnLog log;
 
     /** A new, empty database. */
     abstract XADataSource database();
+
+    /** Is called after the two databases are created. */
+    DataSource databaseOfLog() {
+        return embedded;
+    }
+
+    /** False if the branch in the orders commits with the decision. */
+    boolean preparesOrders() {
+        return true;
+    }
 
     /** Whether the database refuses writes of a read-only transaction. */
     abstract boolean refusesWrites();
@@ -100,6 +114,8 @@ abstract class TwoPhaseFixture {
         for (XaDatabase each : List.of(orders, stock)) {
             withConnection(each, connection -> execute(connection, "CREATE TABLE item (id VARCHAR(64) PRIMARY KEY)"));
         }
+        logDatabase = databaseOfLog();
+        log = SqlTxnLog.using(logDatabase);
     }
 
     @AfterEach
@@ -107,7 +123,7 @@ abstract class TwoPhaseFixture {
         for (AutoCloseable each : opened) {
             each.close();
         }
-        logDatabase.dispose();
+        embedded.dispose();
     }
 
     /** A question to a connection. */
