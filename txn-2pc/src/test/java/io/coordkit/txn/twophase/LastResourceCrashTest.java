@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** On PostgreSQL, with each log in the first database. So the branch there commits with the decision. */
-@Tag("conformance")
+@Tag("variant")
 class LastResourceCrashTest extends TwoPhaseCrashCases {
     @BeforeAll
     static void start() throws SQLException {

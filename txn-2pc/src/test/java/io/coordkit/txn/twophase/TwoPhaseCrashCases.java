@@ -478,12 +478,13 @@ abstract class TwoPhaseCrashCases extends CrashCases {
     void whereverSomethingDies_itIsAllOrNothing(Scenario scenario, int branches) throws Exception {
         Set<String> passed = passed(scenario, branches);
         List<Callable<Duration>> runs = new ArrayList<>();
-        for (Point point : TestSize.everyNth(11, scenario, scenario.points())) {
-            if (passed.contains(point.key())) {
-                runs.add(() -> run(scenario, branches, point, 1, CrashCases::kill, logs));
-                if (branches == MAX_BRANCHES && scenario.isAboutAll(point.what())) {
-                    runs.add(() -> run(scenario, branches, point, branches, CrashCases::kill, logs));
-                }
+        List<Point> points = scenario.points().stream()
+                .filter(point -> passed.contains(point.key()))
+                .toList();
+        for (Point point : TestSize.everyNth(11, scenario, points)) {
+            runs.add(() -> run(scenario, branches, point, 1, CrashCases::kill, logs));
+            if (branches == MAX_BRANCHES && scenario.isAboutAll(point.what())) {
+                runs.add(() -> run(scenario, branches, point, branches, CrashCases::kill, logs));
             }
         }
         Duration slowest = Crowd.share(runs, AT_ONCE, Duration.ofMinutes(8)).stream()
