@@ -30,6 +30,15 @@ public final class Threads {
 
     private Threads() {}
 
+    /**
+     * Detects a virtual thread by the specified name of its thread group, because {@code Thread.isVirtual} needs Java
+     * 21.
+     */
+    public static boolean isVirtual(Thread thread) {
+        ThreadGroup group = thread.getThreadGroup();
+        return group != null && group.getName().equals("VirtualThreads");
+    }
+
     /** Remembers the values of the current thread. Call this while the client is being opened, and never later. */
     public static Threads ofOpener() {
         return new Threads();

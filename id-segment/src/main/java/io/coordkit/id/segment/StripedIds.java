@@ -1,6 +1,7 @@
 package io.coordkit.id.segment;
 
 import io.coordkit.id.internal.IdView;
+import io.coordkit.internal.concurrent.Threads;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -58,7 +59,7 @@ final class StripedIds implements PrefetchedIds {
     }
 
     private long nextUncached(Thread thread) {
-        if (isVirtual(thread)) {
+        if (Threads.isVirtual(thread)) {
             return supply.next();
         }
         Block block = blocks.get();
@@ -95,22 +96,13 @@ final class StripedIds implements PrefetchedIds {
     }
 
     /**
-     * Detects a virtual thread by the specified name of its thread group, because {@code Thread.isVirtual} needs Java
-     * 21.
-     */
-    private static boolean isVirtual(Thread thread) {
-        ThreadGroup group = thread.getThreadGroup();
-        return group != null && group.getName().equals("VirtualThreads");
-    }
-
-    /**
      * Fills the array, first with the rest of the thread's block. If that rest were issued later, the thread's ids
      * would not ascend.
      */
     @Override
     public void fill(long[] ids) {
         int filled = 0;
-        if (!closed && !isVirtual(Thread.currentThread())) {
+        if (!closed && !Threads.isVirtual(Thread.currentThread())) {
             Block block = blocks.get();
             filled = (int) Math.min(ids.length, block.end - block.next);
             SegmentSupply.ascend(ids, 0, filled, block.next);

@@ -256,8 +256,9 @@ public final class OpenDatabase implements BranchEndpoint {
             };
         };
         // A branch that has committed with the decision only gives its connection back.
-        boolean isHere =
-                held != null && (call.operation() == Operation.TRY ? held.votesOnThisThread() : held.hasDecided());
+        boolean isHere = held != null
+                && !Thread.currentThread().isInterrupted() // the branch's lock would reject this thread
+                && (call.operation() == Operation.TRY ? held.votesOnThisThread() : held.hasDecided());
         return isHere ? CompletableFuture.supplyAsync(answer, Runnable::run) : work(answer);
     }
 

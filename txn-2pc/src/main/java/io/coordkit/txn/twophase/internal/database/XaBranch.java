@@ -2,6 +2,7 @@ package io.coordkit.txn.twophase.internal.database;
 
 import static java.util.Objects.requireNonNull;
 
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.sql.RowUpdate;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.runner.CommitBlocker;
@@ -289,12 +290,15 @@ public final class XaBranch {
         voter = new Voter(Thread.currentThread(), timeLeft);
     }
 
-    /** False for a vote of several round trips, and after an interrupt, which the thread must stay free to report. */
+    /**
+     * False for a vote of several round trips, and on a virtual thread, whose interrupt would close the connection. The
+     * server could then finish the prepare after the rollback, and the rows would stay locked until a scan.
+     */
     boolean votesOnThisThread() {
         Voter known = voter;
         return known != null
                 && known.thread().equals(Thread.currentThread())
-                && !known.thread().isInterrupted()
+                && !Threads.isVirtual(known.thread())
                 && (checkedPrepare != null || decision != null);
     }
 
