@@ -77,6 +77,7 @@ public interface TwoPhase extends TxnService {
          * <p>A participant locks its rows while it prepares. If two transactions need the same rows at two participants,
          * parallel prepares can deadlock until the timeout. To prevent that, use this option in all such transactions,
          * and enlist the participants in the same order. The first phase then takes the sum of the participants' times.
+         * A call that joins an outer transaction ignores this option, so set it on the outermost call.
          *
          * @throws UnsupportedOperationException if this is an implementation of your own that does not override it
          */
