@@ -104,6 +104,14 @@ class EtcdSecurityTest {
                 .hasMessageContaining("none.pem");
     }
 
+    @Test
+    void userOnAServerWithoutAuthentication_isNotCalledWrong() {
+        assertThatThrownBy(() -> EtcdLocks.connect(
+                        "etcd://root:secret@" + Servers.shared().etcd().address()))
+                .isInstanceOf(BackendUnreachableException.class)
+                .hasMessageEndingWith("Remove the user and the password, or enable authentication in etcd");
+    }
+
     private static void assertRefused(ThrowingCallable connect, String message) {
         assertThatThrownBy(connect)
                 .isInstanceOf(BackendUnreachableException.class)

@@ -58,6 +58,9 @@ public final class EtcdFailures {
             return ". The account lacks rights on Coordkit's keys. Grant its role readwrite on the keys under ck/,"
                     + " or under PREFIX/ck/ if key-prefix is set";
         }
+        if (reason.contains("authentication is not enabled")) {
+            return ". Remove the user and the password, or enable authentication in etcd";
+        }
         return reason.contains("authentication") || reason.contains("user name is empty")
                 ? ". Correct the user and the password"
                 : "";
