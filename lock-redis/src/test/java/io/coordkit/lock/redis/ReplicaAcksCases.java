@@ -19,6 +19,7 @@ import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.Renewal;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.redis.internal.RedisAddress;
+import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.RedisServer;
 import java.time.Duration;
@@ -254,6 +255,20 @@ abstract class ReplicaAcksCases {
         assertThatThrownBy(() -> RedisLocks.connect(primary.uri(), RedisLockOptions.DEFAULTS, 1, CoordObserver.NONE))
                 .isInstanceOf(BackendUnreachableException.class)
                 .hasMessageContainingAll("replica-acks", "+wait");
+    }
+
+    @Test
+    void clientThatTheApplicationHasShutDown_failsEachRequest() {
+        Application application = application(RedisAddress.parse(primary.uri()));
+        RedisLockBackend backend = closing(Patiently.open(
+                () -> RedisLockBackend.over(RedisConnection.of(application.redis()), () -> {}, false, 1)));
+
+        application.close();
+
+        for (String name : List.of("a", "b")) {
+            assertThatThrownBy(() -> get(backend.stand(name, TTL, () -> {}).request()))
+                    .hasCauseInstanceOf(BackendUnreachableException.class);
+        }
     }
 
     private LockClient bySettings(Map<String, String> settings) {

@@ -32,9 +32,11 @@ import org.redisson.misc.RedisURI;
 final class RedissonDirectAccess implements DirectAccess {
     private final RedisCommand<?> eval = new RedisCommand<>(RedissonVersion.LIST.getCommand(), "EVAL");
     private final RedisCommand<?> evalSha = new RedisCommand<>(RedissonVersion.LIST.getCommand(), "EVALSHA");
+    private final Redisson redisson;
     private final ConnectionManager manager;
 
     RedissonDirectAccess(Redisson redisson) {
+        this.redisson = redisson;
         this.manager = redisson.getCommandExecutor().getConnectionManager();
     }
 
@@ -57,6 +59,9 @@ final class RedissonDirectAccess implements DirectAccess {
     /** A primary that a redirect names is unknown until Redisson has scanned the cluster again. */
     @Override
     public CompletionStage<DirectConnection> connect(String primary) {
+        if (redisson.isShuttingDown()) { // without its threads, the attempt would never end
+            return CompletableFuture.failedStage(new BackendUnreachableException("Redisson is shut down", null));
+        }
         return RedissonConnection.converting(() -> manager.getEntrySet().stream()
                 .map(MasterSlaveEntry::getClient)
                 .filter(server -> name(server).equals(primary))
