@@ -21,6 +21,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
@@ -106,6 +107,31 @@ class WaiterBurstTest {
     }
 
     @Test
+    void waitThatEndsJustAfterAGrant_findsTheLockBusy_alsoIfALateReleaseDelaysTheNextRequest() throws Exception {
+        List<CompletableFuture<Hold>> all = queued(2);
+        CompletableFuture<Void> acknowledged = new CompletableFuture<>();
+        wire.onAbandon(answer -> acknowledged);
+        wire.holdAnswers();
+        now(all.get(0)).close();
+        FutureTask<Boolean> attempt = new FutureTask<>(() -> job.asLock().tryLock(500, TimeUnit.MILLISECONDS));
+        Thread thread = new Thread(attempt);
+        thread.start();
+        while (thread.getState() != Thread.State.TIMED_WAITING && !attempt.isDone()) {
+            Thread.onSpinWait();
+        }
+
+        wire.releaseAnswers();
+        wire.holdAnswers();
+        acknowledged.complete(null);
+
+        try {
+            assertThat(attempt.get()).isFalse();
+        } finally {
+            wire.releaseAnswers();
+        }
+    }
+
+    @Test
     void closedClient_releasesItsLease_andTheRequestBehindIt() throws Exception {
         List<CompletableFuture<Hold>> all = queued(3);
         client.close();
@@ -138,6 +164,21 @@ class WaiterBurstTest {
         assertThatThrownBy(() -> now(busy)).hasCauseInstanceOf(LockTimeoutException.class);
         assertThatThrownBy(() -> now(unreachable)).hasCauseInstanceOf(LockUnreachableException.class);
         assertThat(wire.requests()).isEqualTo(MOST_IN_STORE);
+    }
+
+    @Test
+    void shortWaitThatIsHeldBack_endsInTime() throws Exception {
+        now(other.readWrite("job").write().acquireAsync(WAIT));
+        waiters(MOST_IN_STORE, reader);
+
+        long start = System.nanoTime();
+        for (int i = 0; i < 20; i++) {
+            assertThat(reader.asLock().tryLock(1, TimeUnit.MILLISECONDS)).isFalse();
+        }
+
+        assertThat(Duration.ofNanos(System.nanoTime() - start))
+                .as("no call waits 750 ms for an answer to a request that was never sent")
+                .isLessThan(ofSeconds(10));
     }
 
     @Test

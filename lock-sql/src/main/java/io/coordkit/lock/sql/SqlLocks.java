@@ -26,7 +26,8 @@ import javax.sql.DataSource;
  *
  * <p>On PostgreSQL, a released lock is reserved for the notified waiter for one second. If that waiter has died,
  * another one gets the lock soon afterwards. If several have died, this can take 8 s, however many they are. Other
- * waiters may need that long to enter the queue again. A client polls while its pool has no free connection for notifications.
+ * waiters may need that long to enter the queue again. A client polls while its pool has no free connection for
+ * notifications.
  *
  * <p>On other databases, a waiter that has waited for 100 ms comes before the client that released the lock. If the
  * waiter has died, that client can get the lock again after about 2 s.

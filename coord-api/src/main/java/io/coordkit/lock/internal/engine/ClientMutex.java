@@ -67,7 +67,7 @@ final class ClientMutex implements Mutex, AsyncAttempt {
         return await(waiter, lock -> {
             lock.refresh();
             if (!isAnswered(waiter, wait)) {
-                lock.update(state -> state.timeOutAfterAnswer(waiter));
+                lock.timeOutAfterAnswer(waiter);
                 if (!isAnswered(waiter, LockRequest.SILENCE.minus(wait))) {
                     lock.timeOut(waiter);
                 }

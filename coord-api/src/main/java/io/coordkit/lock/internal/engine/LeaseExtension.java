@@ -13,8 +13,8 @@ import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One call of {@link Hold#extend} for a mutex. If the new end of the lease is earlier than the old one, it applies in this client
- * before the call is sent. A later end applies only when the store has acknowledged it.
+ * One call of {@link Hold#extend} for a mutex. If the new end of the lease is earlier than the old one, it applies in
+ * this client before the call is sent. A later end applies only when the store has acknowledged it.
  */
 final class LeaseExtension {
 

@@ -122,6 +122,16 @@ final class LockDriver implements LockEffects {
         }
     }
 
+    /** Calls {@link LockState#timeOutAfterAnswer}. A request that is held back counts the oldest one's answer. */
+    void timeOutAfterAnswer(Waiter waiter) {
+        LockDriver ahead = client.ahead(this);
+        if (ahead != null && ahead.compute(now -> now.outage() == null)) {
+            update(now -> now.timeOut(waiter, null));
+        } else {
+            update(now -> now.timeOutAfterAnswer(waiter));
+        }
+    }
+
     /** Changes the state, then carries out the requested actions. */
     void update(Consumer<LockState> transition) {
         List<Consumer<LockEffects>> due;

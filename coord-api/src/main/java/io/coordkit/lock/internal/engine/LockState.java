@@ -151,7 +151,10 @@ final class LockState {
         advance();
     }
 
-    /** As {@link #timeOut(Waiter)}, but if the store has yet to say whether the lock is busy, the caller gets that answer. */
+    /**
+     * As {@link #timeOut(Waiter)}, but if the store has yet to say whether the lock is busy, the caller gets that
+     * answer.
+     */
     void timeOutAfterAnswer(Waiter waiter) {
         if (isBusy() || (request != null && request.failures().last() != null)) {
             timeOut(waiter);
@@ -393,11 +396,8 @@ final class LockState {
      */
     private void requestAgain(boolean answering) {
         request = null;
+        storeAnswers = answering && !waiters.isEmpty(); // also for a request that is delayed
         advance();
-        LockRequest next = request;
-        if (next != null && answering) {
-            next.failures().clear();
-        }
     }
 
     /** Notes that the store has just answered another request of this client; see {@link #requestAgain}. */
@@ -417,6 +417,7 @@ final class LockState {
                 request = next;
                 if (storeAnswers) {
                     next.failures().clear();
+                    storeAnswers = false;
                 }
                 send(next);
             }
