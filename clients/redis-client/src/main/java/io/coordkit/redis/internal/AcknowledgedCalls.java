@@ -29,6 +29,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class AcknowledgedCalls {
     private static final Duration REPLICA_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
     private static final int MOST_PER_BATCH = 1_000;
     /** Enough for a lost connection, a redirect and an unknown script in a row. */
     private static final int MOST_RETRIES = 3;
@@ -78,10 +79,20 @@ public final class AcknowledgedCalls {
         return primaries.computeIfAbsent(name, Primary::new);
     }
 
-    /** Closes the separate connections. Later calls fail. */
+    /**
+     * Closes the separate connections. Later calls fail. Waits a moment for them, because Lettuce warns of a connection
+     * that is still closing when its client shuts down.
+     */
     public void close() {
         closed = true;
-        primaries.values().forEach(Primary::disconnect);
+        CompletableFuture<?>[] closing = primaries.values().stream()
+                .flatMap(primary -> primary.detach().stream())
+                .map(connection -> connection.close().toCompletableFuture())
+                .toArray(CompletableFuture<?>[]::new);
+        CompletableFuture.allOf(closing)
+                .orTimeout(CLOSE_WAIT.toNanos(), TimeUnit.NANOSECONDS)
+                .exceptionally(failure -> null)
+                .join();
     }
 
     /** One script with its retries. Only one batch at a time uses it. */
@@ -233,12 +244,14 @@ public final class AcknowledgedCalls {
             return true;
         }
 
-        void disconnect() {
+        private void disconnect() {
+            detach().ifPresent(DirectConnection::close);
+        }
+
+        Optional<DirectConnection> detach() {
             DirectConnection current = connection;
             connection = null;
-            if (current != null) {
-                current.close();
-            }
+            return Optional.ofNullable(current);
         }
     }
 

@@ -26,5 +26,6 @@ public interface DirectConnection {
     /** Whether the first socket is still open. Once false, it stays false, even if the client library reconnects. */
     boolean isIntact();
 
-    void close();
+    /** Completes when the client library can shut down without a warning about this connection. */
+    CompletionStage<?> close();
 }

@@ -119,22 +119,20 @@ final class LazyConnection<C extends StatefulConnection<String, String>> {
     }
 
     /** Closes the connection, so that the next call opens a new one. Does not block. */
-    void replace() {
+    CompletionStage<?> replace() {
         CompletableFuture<C> latest = attempt;
-        if (latest != null) {
-            discard(latest);
-        }
+        return latest == null ? CompletableFuture.completedStage(null) : discard(latest);
     }
 
-    private void discard(CompletableFuture<C> useless) {
+    private CompletionStage<?> discard(CompletableFuture<C> useless) {
         synchronized (this) {
             if (attempt != useless) {
-                return;
+                return CompletableFuture.completedStage(null);
             }
             attempt = null;
             replacements++;
         }
-        var unused = useless.thenCompose(StatefulConnection::closeAsync);
+        return useless.thenCompose(StatefulConnection::closeAsync);
     }
 
     /** How often the connection was replaced so far. */

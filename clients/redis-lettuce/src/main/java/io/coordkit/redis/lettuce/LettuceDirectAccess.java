@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Supplier;
 
 /** Opens connections to single primaries through Lettuce. Thread-safe. */
 final class LettuceDirectAccess implements DirectAccess {
@@ -39,7 +40,7 @@ final class LettuceDirectAccess implements DirectAccess {
                 })
                 .whenComplete((direct, failure) -> {
                     if (failure != null) {
-                        separate.close().run();
+                        var unused = separate.close().get();
                     }
                 }));
     }
@@ -47,10 +48,10 @@ final class LettuceDirectAccess implements DirectAccess {
     /** Ends with its first socket. Otherwise Lettuce would send an unanswered {@code WAIT} again without its scripts. */
     private final class UntilDisconnect implements DirectConnection, RedisConnectionStateListener {
         private final StatefulRedisConnection<String, String> connection;
-        private final Runnable onClose;
+        private final Supplier<CompletionStage<?>> onClose;
         private final AtomicBoolean closed = new AtomicBoolean();
 
-        UntilDisconnect(StatefulRedisConnection<String, String> connection, Runnable onClose) {
+        UntilDisconnect(StatefulRedisConnection<String, String> connection, Supplier<CompletionStage<?>> onClose) {
             this.connection = connection;
             this.onClose = onClose;
         }
@@ -92,10 +93,8 @@ final class LettuceDirectAccess implements DirectAccess {
         }
 
         @Override
-        public void close() {
-            if (!closed.getAndSet(true)) {
-                onClose.run();
-            }
+        public CompletionStage<?> close() {
+            return closed.getAndSet(true) ? CompletableFuture.completedStage(null) : onClose.get();
         }
     }
 }

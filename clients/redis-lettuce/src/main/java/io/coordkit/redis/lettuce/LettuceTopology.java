@@ -7,6 +7,8 @@ import io.lettuce.core.resource.ClientResources;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** Finds the connections for calls and subscriptions, on one server or in a cluster. Thread-safe. */
 interface LettuceTopology {
@@ -28,7 +30,9 @@ interface LettuceTopology {
      *
      * @param close does not block; must also run if the connection could not be opened
      */
-    record Separate(CompletableFuture<StatefulRedisConnection<String, String>> connection, Runnable close) {}
+    record Separate(
+            CompletableFuture<StatefulRedisConnection<String, String>> connection,
+            Supplier<CompletionStage<?>> close) {}
 
     /**
      * Returns the name of the node where a channel must be subscribed. It changes when another node takes over, or when

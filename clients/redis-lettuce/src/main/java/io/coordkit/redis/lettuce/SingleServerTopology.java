@@ -71,10 +71,10 @@ final class SingleServerTopology implements LettuceTopology {
     public Separate connectTo(String primary) {
         LazyConnection<StatefulRedisConnection<String, String>> separate = toPrimary(client, sentinels);
         return new Separate(separate.get(), () -> {
-            separate.replace();
             if (sentinels != null) {
                 sentinels.forget(separate);
             }
+            return separate.replace();
         });
     }
 

@@ -127,8 +127,9 @@ final class RedissonDirectAccess implements DirectAccess {
         }
 
         @Override
-        public void close() {
+        public CompletionStage<?> close() {
             var unused = connection.closeAsync();
+            return CompletableFuture.completedStage(null);
         }
     }
 }
