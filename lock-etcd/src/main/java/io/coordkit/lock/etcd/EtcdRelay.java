@@ -6,6 +6,7 @@ import io.etcd.jetcd.KeyValue;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +25,7 @@ final class EtcdRelay {
     private final long revision;
     private final Runnable wake;
     private final Consumer<EtcdBaton> receiver = this::receive;
+    private final AtomicBoolean isWoken = new AtomicBoolean();
     private volatile @Nullable EtcdBaton received;
     private volatile Optional<EtcdBaton> toPass = Optional.empty();
 
@@ -48,7 +50,7 @@ final class EtcdRelay {
     private void receive(EtcdBaton baton) {
         if (baton.revision() == revision) { // an earlier entry may have had the same key
             received = baton;
-            wake.run();
+            wakeOnce();
         }
     }
 
@@ -57,10 +59,22 @@ final class EtcdRelay {
         if (received == null) {
             EtcdLockCalls.later(BATON_DELAY, () -> {
                 if (received == null) {
-                    wake.run();
+                    wakeOnce();
                 }
             });
         }
+    }
+
+    /** A late baton follows the wake-up for the deletion. The waiter's next request sees both. */
+    private void wakeOnce() {
+        if (!isWoken.getAndSet(true)) {
+            wake.run();
+        }
+    }
+
+    /** Lets the next event wake the waiter again. Call this before each request reads the baton or the queue. */
+    void requestBegins() {
+        isWoken.set(false);
     }
 
     /** Returns true if a baton has arrived, which means that the key has got the mutex. Prepares the next baton. */

@@ -95,6 +95,7 @@ final class EtcdRequest implements Candidacy {
         }
         EtcdQueueEntry own = current;
         EtcdSession session = own.session();
+        own.relay().ifPresent(EtcdRelay::requestBegins);
         // A baton may have been on its way for long. It proves only as much as an answer to the last call would.
         boolean hasBaton = calledAt - waitedAt < pollInterval().toNanos()
                 && own.relay().map(EtcdRelay::acceptBaton).orElse(false);

@@ -171,6 +171,25 @@ class EtcdBatonTest {
         assertNoBaton();
     }
 
+    @Test
+    void batonThatArrivesAfterTheDeletion_doesNotWakeItsWaiterAgain() throws Exception {
+        first.watch().get(0).create();
+        keys.delete(holder.key().getKey()).join();
+        first.awaitWakeUp();
+
+        keys.put(
+                        first.inbox(),
+                        EtcdBaton.forKeys(queue, List.of(first.key()))
+                                .orElseThrow()
+                                .encode())
+                .join();
+
+        assertThat(first.woken().tryAcquire(500, TimeUnit.MILLISECONDS))
+                .as("woken again")
+                .isFalse();
+        assertThat(first.ask()).isInstanceOf(Answer.Granted.class);
+    }
+
     /** An operator could have released the lock by force at any time since the waiter's last read. */
     @Test
     void validity_countsFromTheLastRead() throws Exception {
