@@ -52,9 +52,9 @@ class MixedVersionsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {Released.THIRD, Released.FIFTH})
+    @ValueSource(strings = {Released.THIRD, Released.FIFTH, Released.SIXTH})
     void jarsThatDoNotLink_failTheStartupWithTheirNames(String release) throws Exception {
-        assertThat(run(release))
+        assertThat(run(release, KEPT))
                 .contains("ConfigurationException", "cannot work together", current())
                 .containsPattern("Release [^:]*: sql-client.jar, txn-core.jar, txn-tcc.jar\\.")
                 .doesNotContain(COMMITTED, "NoClassDefFoundError");
@@ -62,9 +62,9 @@ class MixedVersionsTest {
 
     @Test
     void jarsThatLink_workWithOneWarning() throws Exception {
-        assertThat(run(Released.SIXTH))
+        assertThat(run(Released.SIXTH, Set.of("sql-client", "txn-core", "txn-tcc", "txn-2pc")))
                 .containsOnlyOnce("come from different releases")
-                .contains(current(), "): sql-client.jar, txn-core.jar, txn-tcc.jar.", COMMITTED);
+                .contains(current(), "): sql-client.jar, txn-core.jar, txn-tcc.jar, txn-2pc.jar.", COMMITTED);
     }
 
     private static String current() {
@@ -72,10 +72,10 @@ class MixedVersionsTest {
         return "Release " + (Released.ALL.size() + 1) + " (" + version + "): coord-api-" + version + ".jar";
     }
 
-    private String run(String release) throws Exception {
+    private String run(String release, Set<String> kept) throws Exception {
         Path output = folder.resolve("output");
         try (ChildJvm application =
-                ChildJvm.startOn(Released.classPath(release, KEPT::contains), Application.class, output)) {
+                ChildJvm.startOn(Released.classPath(release, kept::contains), Application.class, output)) {
             Patiently.await("the end of the application", Duration.ofMinutes(2), () -> !application.isAlive());
         }
         return Files.readString(output);
