@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.LongSupplier;
 import java.util.stream.Collectors;
@@ -57,12 +58,20 @@ final class OrderAuditor {
     void drain(Duration maxWait) throws InterruptedException {
         long began = nanos.getAsLong();
         while (nanos.getAsLong() - began < maxWait.toNanos()
-                && (!transactions.unfinished(1).isEmpty() || store.hasOpen())) {
+                && isBusy(store, () -> !transactions.unfinished(1).isEmpty())) {
             Thread.sleep(PAUSE.toMillis());
         }
         while (nanos.getAsLong() - began < maxWait.toNanos() && inventoryHasReservations()) {
             Thread.sleep(INVENTORY_PAUSE.toMillis());
         }
+    }
+
+    /**
+     * Whether an order or a transaction is unfinished. The orders must be read first. A resumed order can commit between
+     * the two reads, and its transaction is in the log only from its decision on.
+     */
+    static boolean isBusy(OrderStore store, BooleanSupplier hasUnfinishedTransactions) {
+        return store.hasOpen() || hasUnfinishedTransactions.getAsBoolean();
     }
 
     private boolean inventoryHasReservations() {

@@ -62,12 +62,15 @@ final class OrderStore {
                         .list());
     }
 
-    /** Whether any order has no outcome yet. */
+    /**
+     * Whether any order has no outcome yet. With {@code EXISTS}, H2 would stop its search at the first order, and
+     * continue it at the next call. It would then find orders that are no longer open.
+     */
     boolean hasOpen() {
-        return jdbi.withHandle(handle -> handle.createQuery(
-                        "SELECT EXISTS (SELECT 1 FROM orders WHERE state IN ('PENDING', 'PLACING'))")
-                .mapTo(boolean.class)
-                .one());
+        return jdbi.withHandle(
+                handle -> handle.createQuery("SELECT COUNT(*) > 0 FROM orders WHERE state IN ('PENDING', 'PLACING')")
+                        .mapTo(boolean.class)
+                        .one());
     }
 
     List<Line> lines(String orderNo) {
