@@ -8,9 +8,16 @@ import io.coordkit.testkit.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
+import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
@@ -54,15 +61,21 @@ class SampleTest {
         return upgrades;
     }
 
-    /** The sample had not reached the last orders of its file. */
+    /**
+     * The sample had not reached the last orders of its file. A released sample also gets its open orders again, as from
+     * a client that retries. Its audit can report a breach if it resumes such an order in the background meanwhile.
+     */
     @ParameterizedTest
     @MethodSource("upgrades")
     void storedOrders_areCompleted_andNewOnesPlaced(String release, String transactions, String sample)
             throws Exception {
-        unpack(Released.data(release, "sample-" + transactions + ".zip"));
+        Path archive = Released.data(release, "sample-" + transactions + ".zip");
+        unpack(archive, "data");
+        Set<String> retried = sample.equals("current") ? Set.of() : openOrders(archive);
         Stream<String> orders = Files.readAllLines(INPUT.resolve("orders.csv")).stream()
                 .skip(1)
-                .filter(line -> TestSize.isFull() || line.compareTo("O-02361") >= 0);
+                .filter(line ->
+                        TestSize.isFull() || line.compareTo("O-02361") >= 0 || retried.contains(line.split(",", 2)[0]));
 
         String classPath = sample.equals("current") ? CURRENT : Released.classPathOfSample(release);
         assertThat(checkout(classPath, transactions, orders, INPUT.resolve("products.csv")))
@@ -76,7 +89,7 @@ class SampleTest {
      */
     @Test
     void cancelledOrdersOfTheFirstRelease_stayCancelled() throws Exception {
-        unpack(Released.data(Released.FIRST, "sample-cancelled.zip"));
+        unpack(Released.data(Released.FIRST, "sample-cancelled.zip"), "data");
         Stream<String> orders = IntStream.range(0, 100)
                 .mapToObj(i -> "R-" + i + ",C-" + i % 7 + (i % 2 == 0 ? ",tea," : ",salt,") + (1 + i % 3));
         Path products = Files.write(
@@ -87,13 +100,29 @@ class SampleTest {
                 .containsPattern("[0-9]+ cancelled \\(.*other: [1-9]");
     }
 
-    private void unpack(Path archive) throws IOException {
-        Path data = Files.createDirectory(directory.resolve("data"));
+    /** Reads a copy, so that the sample is the first to open the files of the killed process. */
+    private Set<String> openOrders(Path archive) throws IOException, SQLException {
+        Set<String> open = new HashSet<>();
+        try (Connection copy = DriverManager.getConnection(
+                        "jdbc:h2:" + unpack(archive, "copy").resolve("order-db"));
+                Statement statement = copy.createStatement();
+                ResultSet rows =
+                        statement.executeQuery("SELECT order_no FROM orders WHERE state IN ('PENDING', 'PLACING')")) {
+            while (rows.next()) {
+                open.add(rows.getString(1));
+            }
+        }
+        return open;
+    }
+
+    private Path unpack(Path archive, String folder) throws IOException {
+        Path data = Files.createDirectory(directory.resolve(folder));
         try (ZipInputStream files = new ZipInputStream(Files.newInputStream(archive))) {
             for (ZipEntry file = files.getNextEntry(); file != null; file = files.getNextEntry()) {
                 Files.copy(files, data.resolve(file.getName()));
             }
         }
+        return data;
     }
 
     private String checkout(String classPath, String transactions, Stream<String> orders, Path products)
