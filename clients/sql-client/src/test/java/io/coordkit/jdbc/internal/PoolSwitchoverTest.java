@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 /** After a switchover, the old primary keeps its connections, but is read-only and has stale data. */
 class PoolSwitchoverTest {
     private static final Duration MAX_WAIT = Duration.ofSeconds(20);
+    private static final Duration BEYOND_ONE_CHECK = Duration.ofMillis(5_500);
     private static final SqlExecutor.Work<Integer> WRITE = sql -> sql.update("UPDATE t SET n = n + 1");
     private static final SqlExecutor.Work<Integer> READ = sql -> sql.one(row -> row.getInt(1), "SELECT n FROM t");
 
@@ -54,12 +55,28 @@ class PoolSwitchoverTest {
                 OwnPool writing = ownPool(database)) {
             SqlExecutor reader = executor(reading);
             SqlExecutor writer = executor(writing);
-            endpoint.switchOver();
+            endpoint.promote();
+            assertKeepsItsConnection(reading);
+            endpoint.leadTo(endpoint.second());
 
             assertThat(writer.call(SqlRetryPolicy.NEVER, WRITE)).isEqualTo(1);
 
             Patiently.await("the reader sees the write", MAX_WAIT, () -> reader.call(SqlRetryPolicy.NEVER, READ) == 1);
         }
+    }
+
+    /** The address still leads to the read-only server, as for a pool that reads from a replica on purpose. */
+    private static void assertKeepsItsConnection(OwnPool pool) throws SQLException {
+        Connection kept;
+        try (Connection borrowed = pool.getConnection()) {
+            kept = borrowed.unwrap(Connection.class);
+        }
+        long began = System.nanoTime();
+        while (System.nanoTime() - began < BEYOND_ONE_CHECK.toNanos()) {
+            Patiently.pause(began);
+            pool.getConnection().close();
+        }
+        assertThat(kept.isClosed()).as("the first connection is closed").isFalse();
     }
 
     /** A pool of 4 is too small for the regular exchange, so renewals keep one of its connections for good. */

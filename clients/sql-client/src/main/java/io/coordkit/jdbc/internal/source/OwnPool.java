@@ -7,6 +7,8 @@ import io.coordkit.internal.sql.DatabaseStartFailure;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A connection pool of Coordkit's own. Whoever opens it closes it. A module that uses this class must depend on
@@ -16,6 +18,8 @@ import java.time.Duration;
  * would stay with the old primary. So a borrower also checks its connection's server every few seconds. Thread-safe.
  */
 public final class OwnPool extends HikariDataSource implements OwnSource {
+    private static final Logger log = LoggerFactory.getLogger(OwnPool.class);
+
     /** After a silent outage, a borrower waits this long for each idle connection in turn. */
     private static final Duration CHECK_TIMEOUT = Duration.ofSeconds(1);
 
@@ -59,7 +63,8 @@ public final class OwnPool extends HikariDataSource implements OwnSource {
         Connection connection = super.getConnection();
         try {
             if (!opened.isCheckDue(connection.unwrap(Connection.class), CHECK_SERVER_EVERY)
-                    || !ServerMode.isReadOnly(connection, CHECK_TIMEOUT)) {
+                    || !ServerMode.isReadOnly(connection, CHECK_TIMEOUT)
+                    || !reachesWritableServer()) {
                 return connection;
             }
             evict(connection, true);
@@ -68,6 +73,19 @@ public final class OwnPool extends HikariDataSource implements OwnSource {
         }
         evict(connection, false);
         return super.getConnection();
+    }
+
+    /** If a new connection is no better, the open ones stay. The URL may name a replica, and logins may fail. */
+    private boolean reachesWritableServer() {
+        try (Connection fresh = getDataSource().getConnection()) {
+            return !ServerMode.isReadOnly(fresh, CHECK_TIMEOUT);
+        } catch (SQLException | RuntimeException e) { // drivers throw both
+            log.debug(
+                    "Pool '{}' keeps its connections to a read-only server, because a new one failed",
+                    getPoolName(),
+                    e);
+            return false;
+        }
     }
 
     @Override
