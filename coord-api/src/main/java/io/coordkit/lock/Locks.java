@@ -41,13 +41,29 @@ public final class Locks {
      *
      * @param uri the address of the store, or {@code app:} and the name of a client object in the settings
      * @param settings {@code ttl}, {@code hand-overs}, {@code fair}, {@code require}, {@code lazy}, and the settings of
-     *     the backend. If {@code lazy} is true and the store does not answer, the client is opened nevertheless
+     *     the backend. If {@code lazy} is true and the store does not answer, the client is opened nevertheless. A
+     *     setting that the backend does not have is ignored, with a warning
      * @throws ConfigurationException if the URI or a setting is malformed, no module supports the scheme, or the
      *     settings demand a guarantee that the backend does not give
      * @throws io.coordkit.BackendUnreachableException if the store does not answer
      */
     public static LockClient open(String uri, Settings settings, CoordObserver observer) {
-        return connect(uri, settings.withContext(settings.context().orNamed("locks")), observer);
+        LockClient locks = connect(uri, settings.withContext(settings.context().orNamed("locks")), observer);
+        if (settings.context().part().isEmpty()) { // a Coordkit instance checks the settings of its components itself
+            warnOfUnread(settings);
+        }
+        return locks;
+    }
+
+    /** This is no error, because the application may keep its own keys in the same settings. */
+    private static void warnOfUnread(Settings settings) {
+        try {
+            settings.refuseUnread();
+        } catch (ConfigurationException unknown) {
+            log.warn(
+                    "{}. The lock client ignores it, because its store has no such setting. Correct or remove it",
+                    unknown.getMessage());
+        }
     }
 
     private static LockClient connect(String uri, Settings settings, CoordObserver observer) {

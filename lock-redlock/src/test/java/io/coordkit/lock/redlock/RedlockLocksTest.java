@@ -1,5 +1,6 @@
 package io.coordkit.lock.redlock;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -10,16 +11,21 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
+import io.coordkit.config.Settings;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockGuarantee;
 import io.coordkit.lock.LockOptions;
+import io.coordkit.lock.Locks;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.RedisServer;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -76,6 +82,30 @@ class RedlockLocksTest {
         assertThatThrownBy(() -> Coordkit.open(CoordkitConfig.fromProperties(properties)))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("PT0.05S");
+    }
+
+    @Test
+    void replicaAcks_areReportedAsUnknown_byTheFacadeAndByOpen() {
+        Map<String, String> settings =
+                Map.of("ttl", "20s", "max-ttl", "20s", "node-timeout", "5s", "replica-acks", "1");
+        Properties properties = new Properties();
+        properties.setProperty("coordkit.locks.uri", nodes.uri());
+        settings.forEach((key, value) -> properties.setProperty("coordkit.locks." + key, value));
+        PrintStream before = System.err;
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(log, true, UTF_8));
+        try {
+            assertThatThrownBy(() -> Coordkit.open(CoordkitConfig.fromProperties(properties)))
+                    .isInstanceOf(ConfigurationException.class)
+                    .hasMessage("Unknown setting coordkit.locks.replica-acks");
+            Locks.open(nodes.uri(), new Settings("", settings), CoordObserver.NONE)
+                    .close();
+        } finally {
+            System.setErr(before);
+        }
+        assertThat(log.toString(UTF_8))
+                .containsOnlyOnce("Unknown setting")
+                .contains("Unknown setting replica-acks. The lock client ignores it");
     }
 
     @Test
