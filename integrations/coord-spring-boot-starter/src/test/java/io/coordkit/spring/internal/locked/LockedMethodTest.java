@@ -1,16 +1,20 @@
 package io.coordkit.spring.internal.locked;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.lock.Hold;
 import io.coordkit.spring.Locked;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.springframework.core.annotation.AliasFor;
 import org.springframework.core.env.StandardEnvironment;
 
 class LockedMethodTest {
@@ -59,6 +63,51 @@ class LockedMethodTest {
         public int count() {
             return 0;
         }
+    }
+
+    @Retention(RetentionPolicy.RUNTIME)
+    @Locked(value = "a", mode = Locked.Mode.WRITE)
+    @interface OwnAttributes {
+        String mode() default "fast";
+
+        int each() default 3;
+    }
+
+    @Retention(RetentionPolicy.RUNTIME)
+    @Locked("a")
+    @interface Aliases {
+        @AliasFor(annotation = Locked.class, attribute = "mode")
+        Locked.Mode side();
+
+        @AliasFor(annotation = Locked.class)
+        boolean each();
+    }
+
+    @Retention(RetentionPolicy.RUNTIME)
+    @Aliases(side = Locked.Mode.READ, each = true)
+    @interface AroundAliases {
+        String mode() default "fast";
+    }
+
+    static class Composed {
+        @OwnAttributes
+        public void own() {}
+
+        @Aliases(side = Locked.Mode.WRITE, each = true)
+        public void aliases() {}
+
+        @AroundAliases
+        public void around() {}
+    }
+
+    /** Spring 6 matches the attributes by their names. */
+    @ParameterizedTest
+    @CsvSource({"own, WRITE, false", "aliases, WRITE, true", "around, READ, true"})
+    void composedAnnotation_mayHaveItsOwnModeAndEach(String name, Locked.Mode mode, boolean each) throws Exception {
+        LockedMethod method = LockedMethod.of(Composed.class.getMethod(name), new StandardEnvironment());
+
+        assertThat(method.mode()).isEqualTo(mode);
+        assertThat(method.locksEach()).isEqualTo(each);
     }
 
     @ParameterizedTest

@@ -17,7 +17,6 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.BridgeMethodResolver;
-import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.core.annotation.MergedAnnotations.SearchStrategy;
 import org.springframework.core.env.PropertyResolver;
@@ -63,10 +62,7 @@ final class LockedMethod {
      * @throws ConfigurationException if the method cannot be locked, or a value is malformed
      */
     static LockedMethod of(Method method, PropertyResolver properties) {
-        Locked locked = AnnotatedElementUtils.findMergedAnnotation(method, Locked.class);
-        if (locked == null) {
-            throw new IllegalArgumentException(method + " has no annotation @Locked");
-        }
+        Locked locked = LockedAnnotations.find(method);
         // Lambdas and bridge methods lack the names of the parameters.
         Method written = ClassUtils.isLambdaClass(method.getDeclaringClass())
                 ? ClassUtils.getInterfaceMethodIfPossible(method, method.getDeclaringClass())
@@ -80,7 +76,7 @@ final class LockedMethod {
             throw refused(
                     "the method is private, final or static, so Spring cannot add the lock. Change its modifiers");
         }
-        if (AnnotatedElementUtils.getAllMergedAnnotations(method, Locked.class).size() > 1) {
+        if (LockedAnnotations.count(method) > 1) {
             throw refused("the method has several annotations with @Locked, but can have only one lock. Remove one");
         }
         if (each && List.of(method.getParameterTypes()).contains(Hold.class)) {
