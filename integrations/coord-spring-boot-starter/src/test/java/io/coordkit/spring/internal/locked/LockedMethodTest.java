@@ -70,7 +70,7 @@ class LockedMethodTest {
     @interface OwnAttributes {
         String mode() default "fast";
 
-        int each() default 3;
+        boolean each() default true;
     }
 
     @Retention(RetentionPolicy.RUNTIME)
@@ -85,9 +85,7 @@ class LockedMethodTest {
 
     @Retention(RetentionPolicy.RUNTIME)
     @Aliases(side = Locked.Mode.READ, each = true)
-    @interface AroundAliases {
-        String mode() default "fast";
-    }
+    @interface AroundAliases {}
 
     static class Composed {
         @OwnAttributes

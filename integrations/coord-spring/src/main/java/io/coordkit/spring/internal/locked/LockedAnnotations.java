@@ -5,6 +5,10 @@ import java.lang.reflect.Method;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.springframework.core.annotation.AliasFor;
+import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.core.annotation.MergedAnnotation;
 import org.springframework.core.annotation.MergedAnnotationSelectors;
 import org.springframework.core.annotation.MergedAnnotations;
@@ -13,8 +17,8 @@ import org.springframework.core.annotation.RepeatableContainers;
 
 /**
  * Reads {@link Locked} from a method, also through the application's own annotations. Spring 6 lets their attributes
- * override those of the same name even without {@code @AliasFor}, and fails if the types differ. But such an annotation
- * may have a {@code mode} or {@code each} for its own purposes. This class ignores those of another type.
+ * override those of the same name even without {@code @AliasFor}. But such an annotation may have a {@code mode} or
+ * {@code each} for its own purposes. So only an {@code @AliasFor} overrides these two, as in Spring 7.
  */
 final class LockedAnnotations {
     private static final List<String> COMMON_NAMES = List.of("each", "mode");
@@ -49,10 +53,25 @@ final class LockedAnnotations {
     }
 
     private static Object value(MergedAnnotation<Locked> merged, String name) {
-        try {
-            return merged.getValue(name).orElseThrow();
-        } catch (IllegalStateException ofAnotherType) { // read it again, without the outermost annotation
-            return value(MergedAnnotations.from(merged.getRoot().getType()).get(Locked.class), name);
+        MergedAnnotation<?> carrier = merged.getMetaSource();
+        return carrier == null || hasAlias(merged, name)
+                ? merged.getValue(name).orElseThrow()
+                : Objects.requireNonNull(
+                        AnnotationUtils.getValue(carrier.getType().getAnnotation(Locked.class), name));
+    }
+
+    private static boolean hasAlias(MergedAnnotation<Locked> merged, String name) {
+        return merged.getMetaTypes().stream()
+                .flatMap(type -> Stream.of(type.getDeclaredMethods()))
+                .anyMatch(attribute -> isAliasFor(attribute, name));
+    }
+
+    private static boolean isAliasFor(Method attribute, String name) {
+        AliasFor alias = attribute.getAnnotation(AliasFor.class);
+        if (alias == null || alias.annotation() != Locked.class) {
+            return false;
         }
+        String target = alias.attribute().isEmpty() ? alias.value() : alias.attribute();
+        return name.equals(target.isEmpty() ? attribute.getName() : target);
     }
 }
