@@ -45,7 +45,7 @@ class DeliverySharesTest extends Deliveries {
                 receiver.deliver(message);
                 Database.run(shop, "UPDATE hot SET n = n + 1");
             });
-            awaitArrival("bad 0");
+            await("a first call", () -> !arrived.isEmpty()); // of any key, because the threads race for connections
             take(FairShares.STALL.multipliedBy(2));
 
             outbox.deliverTo("other", message -> arrived.add("read " + Database.run(shop, "SELECT n FROM hot")));
