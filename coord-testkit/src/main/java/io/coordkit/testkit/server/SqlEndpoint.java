@@ -116,6 +116,14 @@ public final class SqlEndpoint implements AutoCloseable {
         network.redirect(server.port());
     }
 
+    /**
+     * Ends the connections that lead through the address to one of the two servers. That includes connections that are
+     * still logging in, which the server's own list of sessions would miss.
+     */
+    public void endConnectionsTo(SqlServer server) {
+        network.endConnectionsTo(server.port());
+    }
+
     /** Promotes the second server, and leads new connections to it. */
     public void switchOver() {
         promote();

@@ -104,6 +104,13 @@ public final class TcpProxy implements AutoCloseable {
         target = new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
 
+    /** Ends the connections to this port, and those that have no target yet. */
+    void endConnectionsTo(int port) {
+        links.stream()
+                .filter(link -> !link.server.isConnected() || link.server.getPort() == port)
+                .forEach(Link::end);
+    }
+
     /** Whether a reply was lost on a connection that is still open. */
     boolean hasLostReplies() {
         return links.stream().anyMatch(link -> link.lostBytes);

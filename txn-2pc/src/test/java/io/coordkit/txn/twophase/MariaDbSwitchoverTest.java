@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.SqlEndpoint;
-import io.coordkit.testkit.server.SqlServer;
 import io.coordkit.txn.TwoPhase;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
@@ -15,11 +14,6 @@ import org.junit.jupiter.api.Test;
 class MariaDbSwitchoverTest extends SwitchoverCases {
     MariaDbSwitchoverTest() {
         super(SqlEndpoint.mariaDb());
-    }
-
-    @Override
-    void endConnectionsTo(SqlServer server) {
-        Jdbi.create(server.jdbcUrl(shop.name())).useHandle(db -> db.execute("KILL USER application"));
     }
 
     @Test

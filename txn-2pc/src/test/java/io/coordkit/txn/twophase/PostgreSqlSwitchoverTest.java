@@ -3,7 +3,6 @@ package io.coordkit.txn.twophase;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.testkit.server.SqlEndpoint;
-import io.coordkit.testkit.server.SqlServer;
 import io.coordkit.testkit.server.UrlDataSource;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TxnException;
@@ -14,14 +13,6 @@ import org.junit.jupiter.api.Test;
 class PostgreSqlSwitchoverTest extends SwitchoverCases {
     PostgreSqlSwitchoverTest() {
         super(SqlEndpoint.postgreSql());
-    }
-
-    @Override
-    void endConnectionsTo(SqlServer server) {
-        query(
-                server,
-                "SELECT pg_terminate_backend(pid, 5000) FROM pg_stat_activity"
-                        + " WHERE datname = current_database() AND pid <> pg_backend_pid()");
     }
 
     @Test

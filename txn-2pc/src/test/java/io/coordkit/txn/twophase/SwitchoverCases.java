@@ -45,9 +45,6 @@ abstract class SwitchoverCases {
         this.shop = new TestShop(endpoint::createDatabase);
     }
 
-    /** Ends all connections to the shop's database. */
-    abstract void endConnectionsTo(SqlServer server);
-
     @AfterEach
     void close() {
         try (endpoint) {
@@ -105,7 +102,7 @@ abstract class SwitchoverCases {
         assertThat(coordinator.outcome("none")).isEmpty(); // leaves a connection for recovery open
         endpoint.switchOver();
 
-        commitAfter(coordinator, "lost", () -> endConnectionsTo(endpoint.second()));
+        commitAfter(coordinator, "lost", () -> endpoint.endConnectionsTo(endpoint.second()));
 
         awaitOnNewPrimary("lost");
     }
@@ -145,7 +142,7 @@ abstract class SwitchoverCases {
         }
         commitAfter(coordinator, "local", () -> {
             endpoint.leadTo(endpoint.first());
-            endConnectionsTo(endpoint.second());
+            endpoint.endConnectionsTo(endpoint.second());
         });
 
         assertThatThrownBy(() -> call(participant, "remote", Operation.CONFIRM)).hasMessageContaining("read-only");
