@@ -25,7 +25,7 @@ final class CoordinatorProcess {
         try (TwoPhase coordinator = TwoPhaseCoordinator.builder()
                 .log(SqlTxnLog.using(log))
                 .name(args[0])
-                .lease(Duration.ofMinutes(1))
+                .lease(Duration.ofSeconds(15)) // it claims after each renewal, and the tests wait 20 s for that
                 .scanEvery(Duration.ofMillis(200))
                 .database(XaDatabase.of("shop", XaSources.of(args[2])))
                 .database(XaDatabase.of("other", XaSources.of(args[3])))

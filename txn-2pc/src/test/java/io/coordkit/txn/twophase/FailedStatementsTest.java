@@ -75,7 +75,7 @@ class FailedStatementsTest {
         try (TestShop shop = new TestShop(kind);
                 Handle report = Jdbi.open(shop.url())) {
             TwoPhase coordinator = shop.coordinator(shop.source(), false);
-            run(coordinator, "connect", tx -> write(tx, insert("locked"))).orElseThrow();
+            run(coordinator, "insert", tx -> write(tx, insert("locked"))).orElseThrow();
             report.begin().execute(CHANGE);
             RuntimeException own = new IllegalStateException("of the application");
 
@@ -107,9 +107,12 @@ class FailedStatementsTest {
         }
     }
 
-    private static AbstractThrowableAssert<?, ?> timeOut(TwoPhase coordinator, String gid, TwoPhaseBody<?> body) {
+    private static AbstractThrowableAssert<?, ?> timeOut(TwoPhase coordinator, String gid, TwoPhaseBody<?> body)
+            throws InterruptedException {
+        // Each timeout closes the connection, and a login can take longer than the next timeout.
+        run(coordinator, "connect-" + gid, tx -> write(tx, "SELECT 1")).orElseThrow();
         AbstractThrowableAssert<?, ?> thrown = assertThatThrownBy(
-                () -> coordinator.begin(gid).timeout(Duration.ofSeconds(1)).run(body));
+                () -> coordinator.begin(gid).timeout(Duration.ofSeconds(2)).run(body));
         assertThat(coordinator.outcome(gid)).isEmpty();
         assertThat(coordinator.abortCause(gid)).contains(TIMED_OUT);
         return thrown;

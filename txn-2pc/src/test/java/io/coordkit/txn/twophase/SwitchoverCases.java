@@ -116,12 +116,13 @@ abstract class SwitchoverCases {
         }
         call(participant, "busy", Operation.TRY); // keeps its connection
         commit(coordinator, "a");
-        endpoint.switchOver();
+        endpoint.promote(); // the address follows later, because a late first scan could replace the connections too
 
         assertThatThrownBy(() -> commit(coordinator, "rejected")).isInstanceOf(TxnException.class);
-        commit(coordinator, "b");
-
         assertThatThrownBy(() -> call(participant, "rejected", Operation.TRY)).hasCauseInstanceOf(TxnException.class);
+        endpoint.leadTo(endpoint.second());
+
+        commit(coordinator, "b");
         call(participant, "busy", Operation.CANCEL);
         call(participant, "c", Operation.TRY);
         call(participant, "c", Operation.CONFIRM);
