@@ -116,8 +116,10 @@ class ReentrantMultiLockTest {
             all.lock();
             return single("a").isHeldByCurrentThread();
         });
-        new Thread(waiting).start();
+        Thread waiter = new Thread(waiting);
+        waiter.start();
         Patiently.await("the first locks are taken", PATIENCE, single("b")::isLocked);
+        Patiently.await("it waits for the last one", PATIENCE, () -> waiter.getState() == Thread.State.TIMED_WAITING);
 
         lose("a");
         other.close();

@@ -11,6 +11,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockGuarantee;
+import io.coordkit.lock.LockLostException;
 import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.lock.Mutex;
 import io.coordkit.testkit.Conformance;
@@ -148,7 +149,11 @@ abstract class LeaseRules extends ReadWriteAdminRules {
         Hold reader = client.readWrite(name).read().withLease(LONG_TTL).acquire(patience());
         assertThatThrownBy(writer::check).hasMessageContaining("its lease is over");
         assertThat(others.tryAcquire()).as("a writer beside the reader").isEmpty();
-        reader.extend(ofMillis(100));
+        try {
+            reader.extend(ofMillis(100));
+        } catch (LockLostException e) { // a pause of this thread can outlast the new lease
+            assertThat(e).hasMessageContaining("its lease is over");
+        }
         try (Hold next = others.acquire(patience())) {
             assertThatThrownBy(reader::check).hasMessageContaining("its lease is over");
             assertThat(next.token()).isGreaterThan(reader.token());

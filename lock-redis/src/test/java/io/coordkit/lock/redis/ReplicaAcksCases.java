@@ -43,6 +43,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 abstract class ReplicaAcksCases {
     private static final Duration MAX_WAIT = ofSeconds(30);
     private static final Duration TTL = ofMinutes(10);
+    private static final Duration REPLICA_TIMEOUT = Duration.ofMillis(500);
     private static final String UNACKNOWLEDGED = "0 of 1 required replicas answered within 500 ms";
 
     private final List<AutoCloseable> opened = new ArrayList<>();
@@ -213,10 +214,12 @@ abstract class ReplicaAcksCases {
         replica.pause();
         for (boolean killed = false; !killed; ) {
             primary.command("CONFIG", "RESETSTAT");
+            long earliestEnd = System.nanoTime() + REPLICA_TIMEOUT.toNanos();
             CompletableFuture<Answer> answer =
                     backend.stand("a", TTL, () -> {}).request().toCompletableFuture();
             while (!killed && !answer.isDone()) {
-                killed = killBlockedClient();
+                // A later kill may have hit the connection after its WAIT.
+                killed = killBlockedClient() && System.nanoTime() - earliestEnd < 0;
             }
             assertUnacknowledged(() -> get(answer));
         }
