@@ -57,7 +57,8 @@ public final class RedisFence {
     /**
      * Creates a fence like {@link #using}, but with a connection of the caller, for example through Lettuce. Keep the
      * connection open until the last use of the fence. If a call fails, the fence throws the exception of the client
-     * library.
+     * library. If connecting or the first check of the server times out, it may also throw a {@link
+     * BackendUnreachableException}.
      */
     public static RedisFence on(RedisAccess redis, int era) {
         return create(RedisConnection.of(redis), era);

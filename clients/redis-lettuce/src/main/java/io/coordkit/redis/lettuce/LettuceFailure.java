@@ -5,6 +5,7 @@ import io.coordkit.internal.logging.LogText;
 import io.coordkit.redis.internal.RedisFailure;
 import io.lettuce.core.RedisCommandExecutionException;
 import io.lettuce.core.RedisCommandTimeoutException;
+import io.lettuce.core.RedisException;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +67,9 @@ final class LettuceFailure {
     static BackendUnreachableException converted(Throwable failure) {
         Throwable cause =
                 failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
-        return new BackendUnreachableException(reason(failure), cause);
+        String reason = reason(failure);
+        // Lettuce cancels the calls of a connection that is closed. A fence passes this cause on to its caller.
+        return new BackendUnreachableException(
+                reason, cause instanceof CancellationException ? new RedisException(reason, cause) : cause);
     }
 }

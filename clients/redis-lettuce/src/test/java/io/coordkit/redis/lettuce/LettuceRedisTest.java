@@ -35,6 +35,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
@@ -121,6 +122,30 @@ class LettuceRedisTest {
         } finally {
             client.shutdown();
             server.close();
+        }
+    }
+
+    @Test
+    void fence_throwsAnExceptionOfLettuce_ifItsConnectionIsClosedDuringTheCall() throws Exception {
+        try (RedisServer server = RedisServer.start();
+                RedisClient client = RedisClient.create(server.uri())) {
+            FutureTask<Boolean> call;
+            try (RedisAccess redis = LettuceRedis.of(client);
+                    LockClient locks = locks(redis)) {
+                Hold hold = locks.mutex("stock").acquire(MAX_WAIT);
+                hold.closeAndWait(MAX_WAIT);
+                RedisFence fence = RedisFence.on(redis, 0);
+                server.kill9(); // so Lettuce keeps the call in its buffer
+                call = new FutureTask<>(() -> fence.enter("stock", hold));
+                Thread caller = new Thread(call);
+                caller.start();
+                Patiently.await(
+                        "the call waits", MAX_WAIT, () -> call.isDone() || caller.getState() == Thread.State.WAITING);
+            }
+
+            assertThatThrownBy(() -> call.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS))
+                    .cause()
+                    .isInstanceOf(RedisException.class);
         }
     }
 
