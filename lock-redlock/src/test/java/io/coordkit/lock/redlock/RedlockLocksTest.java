@@ -220,7 +220,9 @@ class RedlockLocksTest {
                     Hold hold = locks.mutex("a").acquire(MAX_WAIT)) {
                 three.server(1).restart();
                 three.declareReady(1);
-                Patiently.await("the vote of the late node", MAX_WAIT, () -> three.voteOf(1, "a") != null);
+                Duration twoRenewals = OPTIONS.maxTtl().multipliedBy(2).dividedBy(3); // the first one only connects
+                Patiently.await(
+                        "the vote of the late node", twoRenewals.multipliedBy(5), () -> three.voteOf(1, "a") != null);
                 hold.check();
             }
         }
