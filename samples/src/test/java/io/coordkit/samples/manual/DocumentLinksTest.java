@@ -12,7 +12,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
-import java.util.TreeSet;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
@@ -25,7 +24,8 @@ class DocumentLinksTest {
     private static final Pattern LINK = Pattern.compile("\\]\\((?![a-z]+:)([^)#\\s]*)(?:#([^)\\s]+))?\\)");
     private static final Pattern HEADING = Pattern.compile("(?m)^#{1,6} +(.+?) *$");
     private static final Pattern FENCED = Pattern.compile("(?ms)^\\s*```.*?^\\s*```");
-    private static final Pattern PAGE_NAMED = Pattern.compile("docs/[a-z0-9/-]+\\.md");
+    private static final Pattern PAGE_NAMED = Pattern.compile("(docs/[a-z0-9/-]+\\.md)(?:#([a-z0-9-]+))?");
+    private static final Pattern EXPLICIT_ANCHOR = Pattern.compile("<a id=\"([^\"]+)\"></a>");
 
     @Test
     void everyRelativeLink_leadsSomewhere() throws IOException {
@@ -46,19 +46,23 @@ class DocumentLinksTest {
     }
 
     @Test
-    void everyPageThatAMessageOrCommentNames_exists() throws IOException {
-        Set<String> named = new TreeSet<>();
+    void everySectionThatAMessageOrCommentNames_exists() throws IOException {
+        List<MatchResult> named = new ArrayList<>();
         try (Stream<Path> files = Files.walk(ROOT)) {
             List<Path> sources = files.filter(file -> file.toString().endsWith(".java"))
                     .filter(file -> file.toString().contains("/src/main/java/"))
                     .toList();
             for (Path source : sources) {
-                PAGE_NAMED.matcher(Files.readString(source)).results().forEach(page -> named.add(page.group()));
+                PAGE_NAMED.matcher(Files.readString(source)).results().forEach(named::add);
             }
         }
-        assertThat(named)
-                .isNotEmpty()
-                .allSatisfy(page -> assertThat(ROOT.resolve(page)).exists());
+        assertThat(named).isNotEmpty().allSatisfy(link -> {
+            Path page = ROOT.resolve(link.group(1));
+            assertThat(page).exists();
+            if (link.group(2) != null) {
+                assertThat(anchors(page)).as(link.group(1)).contains(link.group(2));
+            }
+        });
     }
 
     private static List<Path> documents() throws IOException {
@@ -70,8 +74,8 @@ class DocumentLinksTest {
         }
     }
 
-    /** The anchors that GitHub gives to the headings of a document. */
-    private static Set<String> anchors(Path document) throws IOException {
+    /** The anchors that GitHub gives to the headings of a document, and those that outlast a renamed heading. */
+    static Set<String> anchors(Path document) throws IOException {
         Set<String> anchors = new HashSet<>();
         Map<String, Integer> repeats = new HashMap<>();
         String text = FENCED.matcher(Files.readString(document)).replaceAll("");
@@ -84,6 +88,7 @@ class DocumentLinksTest {
             int repeat = repeats.merge(anchor, 1, Integer::sum) - 1;
             anchors.add(repeat == 0 ? anchor : anchor + "-" + repeat);
         }
+        EXPLICIT_ANCHOR.matcher(text).results().forEach(explicit -> anchors.add(explicit.group(1)));
         return anchors;
     }
 }

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Locale;
 import java.util.Set;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
@@ -38,19 +37,13 @@ class RunbookTest {
 
     @Test
     void everyNamedEntry_exists() throws IOException {
-        List<String> anchors = Files.readAllLines(ROOT.resolve("docs/production/runbook.md")).stream()
-                .filter(line -> line.startsWith("##"))
-                .map(line -> line.toLowerCase(Locale.ROOT)
-                        .replaceAll("[^a-z0-9 -]", "")
-                        .strip()
-                        .replace(' ', '-'))
-                .toList();
         List<String> texts = new ArrayList<>(sources(ROOT));
         texts.add(Files.readString(ROOT.resolve("integrations/coord-micrometer/grafana-dashboard.json")));
         Stream.of(Runbook.values()).map(Runbook::see).forEach(texts::add);
 
-        assertThat(anchors)
-                .doesNotHaveDuplicates()
+        assertThat(DocumentLinksTest.anchors(ROOT.resolve("docs/production/runbook.md")))
+                .as("a repeated heading gets a number")
+                .noneMatch(anchor -> anchor.endsWith("-1"))
                 .containsAll(texts.stream()
                         .flatMap(text -> groups("runbook\\.md#([\\w-]+)", text))
                         .toList());
