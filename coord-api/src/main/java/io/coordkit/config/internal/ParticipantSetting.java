@@ -10,7 +10,7 @@ public final class ParticipantSetting {
     public static final Setting<Integer> THREADS = TABLE.number("threads", 1)
             .byDefault(8)
             .help("How many steps of one participant run at once, each with a connection. Unless you set it,"
-                    + " the steps share the [budget of the pool](../production/pools.md#the-budget).");
+                    + " the steps share the [budget of the pool](../production/pools.md#the-connection-budget).");
     public static final Setting<Duration> RESERVATION_TTL = TABLE.duration("reservation-ttl", "10s", "10ms", "1d")
             .help("How long after a try a participant asks the log for the outcome of an open reservation");
     public static final Setting<Duration> RETENTION = TABLE.duration("retention", "8d", "1m", null)

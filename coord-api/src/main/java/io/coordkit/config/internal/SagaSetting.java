@@ -35,7 +35,7 @@ public final class SagaSetting {
     public static final Setting<Integer> THREADS = TABLE.number("threads", 1, 1_000)
             .byDefault(8)
             .help("How many local steps this process runs at once, each with a connection. Unless you set it,"
-                    + " the steps share the [budget of the pool](../production/pools.md#the-budget).");
+                    + " the steps share the [budget of the pool](../production/pools.md#the-connection-budget).");
     public static final Setting<Integer> PERMITS = TABLE.number("permits", 1, 1_000)
             .byDefault(16)
             .help("The maximum number of concurrent calls of this process to one participant. Each outside step"
