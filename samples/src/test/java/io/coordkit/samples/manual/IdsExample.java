@@ -12,14 +12,14 @@ final class IdsExample {
         IdGenerator orders = kit.ids("order");
         long order = orders.next();
         long[] lines = new long[100];
-        orders.fill(lines); // 100 ascending ids at once
+        orders.fill(lines); // 100 ascending IDs at once
         return order;
     }
 
     static long text(long order) {
         IdText text = IdText.crockford32().withPrefix("ord_").withCheckDigit();
         String shown = text.encode(order); // safe to read out and type in
-        long read = text.decode(shown); // refuses a text with a wrong character
+        long read = text.decode(shown); // rejects a text with a wrong character
         return read;
     }
 }
