@@ -58,6 +58,11 @@ public final class SecretMasking {
         return hasSecret(failure, seen()) ? copy(failure, seen()) : failure;
     }
 
+    /** Returns the class of a failure, or of the one that it replaces. An {@link SQLException} loses its subclass. */
+    public static Class<?> originalClass(Throwable failure) {
+        return failure instanceof HiddenException copy ? copy.original : failure.getClass();
+    }
+
     /**
      * Returns an empty set for the failures that were already visited. The set prevents endless loops, because an
      * exception can be its own indirect cause.
@@ -81,7 +86,7 @@ public final class SecretMasking {
         seen.add(failure);
         Throwable copy = failure instanceof SQLException sql
                 ? new SQLException(hide(String.valueOf(sql.getMessage())), sql.getSQLState(), sql.getErrorCode())
-                : new HiddenException(hide(failure.toString()));
+                : new HiddenException(hide(failure.toString()), originalClass(failure));
         copy.setStackTrace(failure.getStackTrace());
         Throwable cause = failure.getCause();
         if (cause != null && !seen.contains(cause)) {
@@ -98,8 +103,11 @@ public final class SecretMasking {
     private static final class HiddenException extends RuntimeException {
         private static final long serialVersionUID = 1L;
 
-        HiddenException(String message) {
+        private final Class<?> original;
+
+        HiddenException(String message, Class<?> original) {
             super(message);
+            this.original = original;
         }
 
         /** The message already begins with the class of the original. */

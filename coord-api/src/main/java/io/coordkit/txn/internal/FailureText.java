@@ -24,7 +24,7 @@ import javax.transaction.xa.XAException;
  * add to their messages. But a message can still quote a value, so the line is not for remote callers.
  */
 public final class FailureText {
-    private static final int MAX_CAUSES = 20;
+    static final int MAX_CAUSES = 20;
 
     /** Enough for our own advice, which follows the database's words in some of these exceptions. */
     private static final int LONGEST_OF_SQL = 500;

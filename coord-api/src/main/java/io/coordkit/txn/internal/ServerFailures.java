@@ -1,14 +1,27 @@
 package io.coordkit.txn.internal;
 
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.internal.logging.StackTraces;
 import io.coordkit.internal.logging.Throttle;
 import io.coordkit.txn.ParticipantBusyException;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 
-/** Logs the calls that have failed at a server. An overload gets one line in 10 s, and no stack trace. Thread-safe. */
+/**
+ * Reports the calls that have failed at a server, to its log and to their callers. An overload gets one line in 10 s,
+ * and no stack trace. Thread-safe.
+ */
 public final class ServerFailures {
+    /** The application can put any text there, for example by swapping two arguments of the constructor. */
+    private static final Pattern SQL_STATE = Pattern.compile("[0-9A-Z]{5}");
+
     private final Logger log;
     private final String repetition;
     private final Throttle warnings = Throttle.forWarnings();
@@ -23,6 +36,34 @@ public final class ServerFailures {
 
     public static boolean isBusy(Throwable cause) {
         return cause instanceof ParticipantBusyException || cause instanceof RejectedExecutionException;
+    }
+
+    /**
+     * Returns what the remote caller learns about a failure: the class and SQL state of the database's exception, or
+     * else the class of the root cause. Messages can quote business data, so they stay in this service's log.
+     *
+     * @param who what has failed, such as {@code participant}
+     */
+    public static String forCaller(String who, Throwable failure) {
+        List<Throwable> chain = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                .limit(FailureText.MAX_CAUSES)
+                .toList();
+        String cause = chain.stream()
+                .flatMap(each -> sqlState(each).map(state -> name(each) + ", SQL state " + state).stream())
+                .findFirst()
+                .orElseGet(() -> name(chain.get(chain.size() - 1)));
+        return "The " + who + " failed with " + cause + "; its service has logged the cause";
+    }
+
+    private static Optional<String> sqlState(Throwable failure) {
+        return failure instanceof SQLException sql
+                ? Optional.ofNullable(sql.getSQLState()).filter(SQL_STATE.asMatchPredicate())
+                : Optional.empty();
+    }
+
+    private static String name(Throwable failure) {
+        String name = SecretMasking.originalClass(failure).getName();
+        return name.substring(name.lastIndexOf('.') + 1);
     }
 
     public void report(Object call, Throwable cause) {

@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitSetup;
+import io.coordkit.ServiceAccess;
 import io.coordkit.product.fixtures.Bookshop;
 import io.coordkit.product.fixtures.Database;
 import io.coordkit.saga.Saga;
@@ -16,6 +17,7 @@ import io.coordkit.txn.BranchDetails;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnDetails;
+import io.coordkit.txn.grpc.Access;
 import io.coordkit.txn.http.HttpAccess;
 import io.coordkit.txn.internal.BranchAdmins;
 import io.coordkit.txn.saga.GuardedSagaParticipant;
@@ -27,6 +29,8 @@ import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** The application's code violates a constraint. Each part reports the database's sentence, and not the user's data. */
 class CauseFirstTest {
@@ -83,6 +87,15 @@ class CauseFirstTest {
         return kit.tcc().admin().show(gid).orElseThrow();
     }
 
+    private static String errorOfMail(Coordkit kit) throws Exception {
+        String mail = kit.outbox().inTransaction(connection -> kit.outbox().send("mail", null, new byte[0]));
+        Patiently.await(
+                "the delivery fails",
+                MAX_WAIT,
+                () -> kit.outbox().admin().show(mail).orElseThrow().failures() > 0);
+        return kit.outbox().admin().show(mail).orElseThrow().lastError();
+    }
+
     @Test
     void localConfirmAndCancel() throws Exception {
         try (Coordkit kit = setup().participant(STOCK, FAILING_ENDS).open()) {
@@ -97,18 +110,38 @@ class CauseFirstTest {
         }
     }
 
-    @Test
-    void remoteParticipant_keepsTheCauseToItself() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"http", "grpc"})
+    void remoteFailure_namesItsClassAndSqlState_butNotItsMessage(String scheme) throws Exception {
+        ServiceAccess access = scheme.equals("http") ? ACCESS : Access.secret("the-secret-of-this-test");
+        Saga<String> saga = Saga.named("remote", 1, Codec.text())
+                .step(SagaStep.<String, String, String>remote("pack", PACKER, (step, book) -> book));
         try (Coordkit warehouse = Coordkit.on(shop.pool)
-                        .serve(STOCK, FAILING_ENDS)
-                        .asksNobody()
-                        .listen(new InetSocketAddress("localhost", 0), ACCESS)
-                        .open();
-                Coordkit kit = setup().participant(STOCK, "http://localhost:" + warehouse.port(), ACCESS)
-                        .open()) {
-            assertThat(givenUp(kit, true).status().note())
-                    .endsWith("The participant failed; its service has logged the cause")
-                    .doesNotContain("no answer", "constraint");
+                .serve(STOCK, FAILING_ENDS)
+                .serve(PACKER, Bookshop.packer())
+                .serve("mail", message -> violate())
+                .asksNobody()
+                .listen(new InetSocketAddress("localhost", 0), access)
+                .open()) {
+            String url = scheme + "://localhost:" + warehouse.port();
+            try (Coordkit kit = setup().set("coordkit.tcc.call-timeout", "1m")
+                    .set("coordkit.sagas.call-timeout", "1m")
+                    .participant(STOCK, url, access)
+                    .participant(PACKER, url, access)
+                    .destination("mail", url, access)
+                    .saga(saga)
+                    .open()) {
+                kit.sagas().start(saga, "remote", "Ayse").await(MAX_WAIT);
+
+                assertThat(List.of(
+                                givenUp(kit, true).status().note(),
+                                kit.sagas().admin().show("remote").orElseThrow().lastError(),
+                                errorOfMail(kit)))
+                        .allSatisfy(error -> assertThat(error)
+                                .contains(
+                                        "failed with PSQLException, SQL state 23514; its service has logged the cause")
+                                .doesNotContain("no answer", "constraint", "Ayse"));
+            }
         }
     }
 
@@ -125,19 +158,14 @@ class CauseFirstTest {
                                 (step, book) -> Bookshop.note(step.connection(), book), (step, book, packed) -> {}))
                 .destination("mail", message -> violate())
                 .open()) {
-            String mail = kit.outbox().inTransaction(connection -> kit.outbox().send("mail", null, new byte[0]));
             for (Saga<String> saga : List.of(local, guarded)) {
                 kit.sagas().start(saga, saga.name(), "Ayse").await(MAX_WAIT);
             }
-            Patiently.await(
-                    "the delivery fails",
-                    MAX_WAIT,
-                    () -> kit.outbox().admin().show(mail).orElseThrow().failures() > 0);
 
             assertThat(List.of(
                             kit.sagas().admin().show("local").orElseThrow().lastError(),
                             kit.sagas().admin().show("guarded").orElseThrow().lastError(),
-                            kit.outbox().admin().show(mail).orElseThrow().lastError()))
+                            errorOfMail(kit)))
                     .containsOnly(CAUSE);
         }
     }

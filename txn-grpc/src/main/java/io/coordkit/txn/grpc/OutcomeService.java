@@ -1,5 +1,7 @@
 package io.coordkit.txn.grpc;
 
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.txn.grpc.v1.OutcomeAnswer;
 import io.coordkit.txn.grpc.v1.OutcomeQuestion;
 import io.coordkit.txn.grpc.v1.OutcomesGrpc;
@@ -58,8 +60,9 @@ final class OutcomeService extends OutcomesGrpc.OutcomesImplBase {
                         ? failure.getCause()
                         : failure;
                 failures.report("Inquiry gid=" + inquiry.gid() + " branch=" + inquiry.branch(), cause);
-                answer.onError(
-                        Status.UNKNOWN.withDescription(cause.getMessage()).asException());
+                answer.onError(Status.UNKNOWN
+                        .withDescription(SecretMasking.hide(LogText.brief(cause)))
+                        .asException());
             } else {
                 answer.onNext(message(reply));
                 answer.onCompleted();

@@ -33,7 +33,7 @@ final class ServerReplies {
     }
 
     /**
-     * Sends the reply when it is there. Logs a failure, and does not send its cause.
+     * Sends the reply when it is there. Logs a failure, and does not send its message.
      *
      * @param call names the call in the log
      * @param ack returns the message that is sent, unless the vote is a refusal
@@ -58,7 +58,7 @@ final class ServerReplies {
                         ServerFailures.isBusy(cause)
                                 ? RefusalStatuses.busy()
                                 : Status.UNKNOWN
-                                        .withDescription("The " + noun + " failed; its service has logged the cause")
+                                        .withDescription(ServerFailures.forCaller(noun, cause))
                                         .asException());
             } else if (vote.apply(reply) instanceof BranchReply.Refused refused) {
                 answer.onError(RefusalStatuses.toStatus(refused));

@@ -72,7 +72,7 @@ final class BranchCallDispatcher {
     static HttpAnswer unanswered(String who, Throwable cause, UnaryOperator<HttpAnswer> repeat) {
         return ServerFailures.isBusy(cause)
                 ? repeat.apply(HttpAnswer.busy(who))
-                : HttpAnswer.error(500, "The " + who + " failed; its service has logged the cause");
+                : HttpAnswer.error(500, ServerFailures.forCaller(who, cause));
     }
 
     static TryReply unknown(String participant, Map<String, ?> served) {

@@ -23,7 +23,8 @@ import org.slf4j.LoggerFactory;
  * {@link TxnServlet} in a servlet container. It needs one URL, and ignores the path.
  *
  * <p><b>Promised:</b> the secret is checked before the body is read. A body of more than 1 MiB is refused as soon as
- * its length is known. The cause of a participant's failure is logged here, and not sent to the coordinator.
+ * its length is known. A participant's failure is logged here. The coordinator gets the exception's class and SQL
+ * state, but never its message.
  *
  * <p><b>Not promised:</b> encryption. Configure it on the server. A client with {@link HttpAccess} can confirm and
  * cancel the branches of every coordinator, and abort undecided transactions whose coordinator is gone. It can also call
