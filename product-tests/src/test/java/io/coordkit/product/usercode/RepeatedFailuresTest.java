@@ -4,14 +4,12 @@ import static io.coordkit.product.fixtures.Bookshop.MAX_WAIT;
 import static io.coordkit.product.fixtures.Bookshop.STOCK;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.coordkit.Coordkit;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.product.fixtures.Bookshop;
 import io.coordkit.product.fixtures.Database;
+import io.coordkit.product.fixtures.LoggedLines;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.testkit.Patiently;
@@ -20,11 +18,8 @@ import io.coordkit.txn.http.HttpAccess;
 import io.coordkit.txn.tcc.TccSteps;
 import java.net.InetSocketAddress;
 import java.util.List;
-import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.AfterEach;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
-import org.slf4j.LoggerFactory;
 
 /** The application's code keeps failing. Each warning names the cause, but only one has the stack trace. */
 class RepeatedFailuresTest {
@@ -35,19 +30,11 @@ class RepeatedFailuresTest {
             TccSteps.of((step, book) -> book, (step, book, result) -> defect(), (step, book, result) -> {});
 
     private final Bookshop shop = new Bookshop(Database.H2);
-    private final Logger logger = (Logger) LoggerFactory.getLogger("io.coordkit");
-    private final ListAppender<ILoggingEvent> log = new ListAppender<>();
-
-    @BeforeEach
-    void listen() {
-        log.list = new CopyOnWriteArrayList<>();
-        log.start();
-        logger.addAppender(log);
-    }
+    private final LoggedLines log = new LoggedLines();
 
     @AfterEach
     void close() {
-        logger.detachAppender(log);
+        log.close();
         shop.close();
     }
 
@@ -65,19 +52,13 @@ class RepeatedFailuresTest {
         }
     }
 
-    private List<ILoggingEvent> lines(String words) {
-        return log.list.stream()
-                .filter(line -> line.getFormattedMessage().contains(words))
-                .toList();
-    }
-
     private void assertOneStackTrace(String words) throws InterruptedException {
         Patiently.await(
                 "three warnings and a stack trace",
                 MAX_WAIT,
-                () -> lines(words).size() >= ORDERS.size()
-                        && lines(words).stream().anyMatch(line -> line.getThrowableProxy() != null));
-        assertThat(lines(words))
+                () -> log.events(words).size() >= ORDERS.size()
+                        && log.events(words).stream().anyMatch(line -> line.getThrowableProxy() != null));
+        assertThat(log.events(words))
                 .allMatch(line -> line.getFormattedMessage().contains(CAUSE))
                 .filteredOn(line -> line.getThrowableProxy() != null)
                 .hasSize(1);
@@ -133,6 +114,6 @@ class RepeatedFailuresTest {
 
         ORDERS.forEach(gid -> guarded.on(new CoordEvent.TxnBegan(gid, 1)));
 
-        assertThat(lines("The observer failed")).hasSize(1);
+        assertThat(log.events("The observer failed")).hasSize(1);
     }
 }

@@ -126,6 +126,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
             throws InterruptedException {
         OnePhaseCommit committing = withWork == null ? onePhase : null;
         TxnStart start = coordinator.start(terms);
+        coordinator.warnIfInsideStep(gid);
         earlierRuns.runsAgain(gid);
         long deadline = scheduler.nanoTime() + terms.timeout().toNanos();
         Supplier<Duration> timeLeft = () -> Duration.ofNanos(Math.max(0, deadline - scheduler.nanoTime()));

@@ -26,6 +26,7 @@ import io.coordkit.txn.core.internal.participant.ParticipantEntry;
 import io.coordkit.txn.core.internal.participant.ParticipantWorkers;
 import io.coordkit.txn.core.internal.participant.TryLockOptions;
 import io.coordkit.txn.core.internal.participant.TryLocks;
+import io.coordkit.txn.core.internal.participant.UndoableStep;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
@@ -418,7 +419,7 @@ public final class XaParticipant<P> implements BranchEndpoint, WorkGate.Owner {
                         call.participant(),
                         call.gid(),
                         () -> ParticipantPreparation.read(reader, call),
-                        () -> entry.refusingForbidden(call, logic));
+                        () -> UndoableStep.runTry(call, () -> entry.refusingForbidden(call, logic)));
             };
         }
 

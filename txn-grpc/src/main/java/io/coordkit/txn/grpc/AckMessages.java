@@ -4,6 +4,7 @@ import com.google.protobuf.ByteString;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.grpc.v1.BranchAck;
 import io.coordkit.txn.grpc.v1.TryAck;
+import io.coordkit.txn.internal.PayloadSize;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.TryReply;
 
@@ -38,9 +39,7 @@ final class AckMessages {
         int size = ack.getResult().size();
         return size <= Payload.MAX_BYTES
                 ? TryReply.done(Payload.of(ack.getResult().toByteArray()))
-                : TryReply.of(new BranchReply.Refused(
-                        BranchReply.Code.UNSUPPORTED,
-                        "the result has " + size + " bytes. Let the try return at most " + Payload.MAX_BYTES));
+                : PayloadSize.refusal(size);
     }
 
     private static BranchReply yes(boolean readOnly) {

@@ -5,11 +5,11 @@ import io.coordkit.internal.concurrent.CancellableStages;
 import io.coordkit.internal.logging.LogContext;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
-import io.coordkit.txn.Payload;
 import io.coordkit.txn.grpc.v1.ForgetRequest;
 import io.coordkit.txn.grpc.v1.SagaParticipantGrpc;
 import io.coordkit.txn.grpc.v1.SagaStepAck;
 import io.coordkit.txn.grpc.v1.SagaStepRequest;
+import io.coordkit.txn.internal.PayloadSize;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.TryReply;
 import io.grpc.MethodDescriptor;
@@ -51,7 +51,7 @@ final class GrpcSagaEndpoint implements SagaEndpoint {
                 LogContext.currentTrace(),
                 ack -> ack.getRun().equals(call.run()) && ack.getStep().equals(call.step()),
                 ack -> ack.hasResult()
-                        ? TryReply.done(Payload.of(ack.getResult().toByteArray()))
+                        ? TryReply.done(PayloadSize.result(ack.getResult().toByteArray()))
                         : TryReply.of(new BranchReply.Done()),
                 failure -> RefusalStatuses.fromFailure(failure).map(TryReply::of),
                 OptionalHeaders.sending(OptionalHeaders.REPEAT, call.isRepeat() ? "1" : ""),

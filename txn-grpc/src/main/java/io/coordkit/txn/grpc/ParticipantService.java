@@ -1,10 +1,10 @@
 package io.coordkit.txn.grpc;
 
-import io.coordkit.txn.Payload;
 import io.coordkit.txn.grpc.v1.BranchAck;
 import io.coordkit.txn.grpc.v1.BranchRequest;
 import io.coordkit.txn.grpc.v1.ParticipantGrpc;
 import io.coordkit.txn.grpc.v1.TryAck;
+import io.coordkit.txn.internal.PayloadSize;
 import io.coordkit.txn.internal.ServedCalls;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -103,7 +103,8 @@ final class ParticipantService extends ParticipantGrpc.ParticipantImplBase {
                 operation,
                 headers.attempt(),
                 headers.origin(),
-                Payload.of(request.getPayload().toByteArray()),
+                PayloadSize.request(
+                        request.getParticipant(), request.getPayload().toByteArray()),
                 request.getReason());
     }
 }

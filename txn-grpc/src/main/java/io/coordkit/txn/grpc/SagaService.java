@@ -3,12 +3,12 @@ package io.coordkit.txn.grpc;
 import com.google.protobuf.ByteString;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
-import io.coordkit.txn.Payload;
 import io.coordkit.txn.grpc.v1.ForgetAck;
 import io.coordkit.txn.grpc.v1.ForgetRequest;
 import io.coordkit.txn.grpc.v1.SagaParticipantGrpc;
 import io.coordkit.txn.grpc.v1.SagaStepAck;
 import io.coordkit.txn.grpc.v1.SagaStepRequest;
+import io.coordkit.txn.internal.PayloadSize;
 import io.coordkit.txn.spi.TryReply;
 import io.coordkit.txn.spi.TxnNames;
 import io.grpc.stub.StreamObserver;
@@ -51,7 +51,8 @@ final class SagaService extends SagaParticipantGrpc.SagaParticipantImplBase {
                             request.getSagaName(),
                             request.getParticipant(),
                             Instant.ofEpochMilli(request.getSentAtMillis()))
-                    .withRequest(Payload.of(request.getRequest().toByteArray()))
+                    .withRequest(PayloadSize.request(
+                            request.getParticipant(), request.getRequest().toByteArray()))
                     .withRepeat(OptionalHeaders.received(OptionalHeaders.REPEAT).equals("1"))
                     .withActionDone(OptionalHeaders.received(OptionalHeaders.ACTION_DONE)
                             .equals("1"))

@@ -65,6 +65,9 @@ final class HttpProtocol {
     static final String BYTES = "application/octet-stream";
     static final int MAX_BODY = Payload.MAX_BYTES;
 
+    /** A number with so many digits fits into a {@code long}. */
+    static final int MAX_DIGITS = 18;
+
     /** The longest time for which a client can wait for an answer. */
     static final Duration LONGEST_CALL = Duration.ofMinutes(10);
 
@@ -94,7 +97,7 @@ final class HttpProtocol {
     static boolean isTooLong(@Nullable String contentLength) {
         return contentLength != null
                 && contentLength.matches("[0-9]+")
-                && (contentLength.length() > 18 || Long.parseLong(contentLength) > MAX_BODY);
+                && (contentLength.length() > MAX_DIGITS || Long.parseLong(contentLength) > MAX_BODY);
     }
 
     /**

@@ -23,8 +23,20 @@ final class LimitedBody implements HttpResponse.BodySubscriber<byte[]> {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private Flow.@Nullable Subscription subscription;
 
-    /** @param onTooLong gets the reason, because the JDK may only report that the connection was closed */
-    LimitedBody(URI server, HttpHeaders headers, Consumer<TxnException> onTooLong) {
+    /**
+     * Returns the reader of an answer. It discards a result that is declared as too large, because the headers suffice
+     * to refuse the call.
+     *
+     * @param onTooLong gets the reason, because the JDK may only report that the connection was closed
+     */
+    static HttpResponse.BodySubscriber<byte[]> of(URI server, HttpHeaders headers, Consumer<TxnException> onTooLong) {
+        return HttpProtocol.isTooLong(
+                        headers.firstValue(HttpProtocol.RESULT_LENGTH).orElse(null))
+                ? HttpResponse.BodySubscribers.replacing(new byte[0])
+                : new LimitedBody(server, headers, onTooLong);
+    }
+
+    private LimitedBody(URI server, HttpHeaders headers, Consumer<TxnException> onTooLong) {
         this.onTooLong = onTooLong;
         this.server = server;
         this.declaredTooLong = HttpProtocol.isTooLong(

@@ -6,6 +6,7 @@ import io.coordkit.internal.SharedSecrets;
 import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.internal.PayloadSize;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.InquiryReply;
 import io.coordkit.txn.spi.TryReply;
@@ -38,7 +39,7 @@ final class ReceivedAnswer {
         return switch (kind()) {
             case DONE ->
                 answer.headers().containsKey(HttpProtocol.RESULT_LENGTH)
-                        ? TryReply.done(result())
+                        ? result()
                         : TryReply.of(new BranchReply.Done());
             case READ_ONLY -> TryReply.of(new BranchReply.ReadOnly());
             case REFUSED -> TryReply.of(refusal());
@@ -102,11 +103,15 @@ final class ReceivedAnswer {
         return HttpProtocol.cut(secrets.hideIn(new String(answer.body(), UTF_8)));
     }
 
-    private Payload result() {
-        if (!answer.header(HttpProtocol.RESULT_LENGTH).equals(Integer.toString(answer.body().length))) {
+    private TryReply result() {
+        String declared = answer.header(HttpProtocol.RESULT_LENGTH);
+        if (HttpProtocol.isTooLong(declared) && declared.length() <= HttpProtocol.MAX_DIGITS) {
+            return PayloadSize.refusal(Long.parseLong(declared));
+        }
+        if (!declared.equals(Integer.toString(answer.body().length))) {
             throw unknown("the length of its body is not that in " + HttpProtocol.RESULT_LENGTH);
         }
-        return Payload.of(answer.body());
+        return TryReply.done(Payload.of(answer.body()));
     }
 
     private BranchReply refusal() {

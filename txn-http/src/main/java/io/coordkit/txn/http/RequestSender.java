@@ -143,7 +143,7 @@ final class RequestSender {
         HttpRequest http = toHttp(request);
         AtomicReference<@Nullable TxnException> tooLong = new AtomicReference<>();
         FutureTask<HttpResponse<byte[]>> exchange =
-                new FutureTask<>(() -> client.send(http, head -> new LimitedBody(uri, head.headers(), tooLong::set)));
+                new FutureTask<>(() -> client.send(http, head -> LimitedBody.of(uri, head.headers(), tooLong::set)));
         var unused = answer.whenComplete((received, failure) -> exchange.cancel(true));
         // The answer is completed after the task, so that its interrupt cannot reach the caller's code.
         senders.execute(() -> {

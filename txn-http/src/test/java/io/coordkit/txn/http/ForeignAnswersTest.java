@@ -162,6 +162,16 @@ class ForeignAnswersTest {
     }
 
     @Test
+    void aResultBeyondTheLimit_isRefused() {
+        String answer = RawHttp.head(DONE_HEAD + "\ncoordkit-result-length: 1048577\ncontent-length: 1048577")
+                + "x".repeat(1_048_577);
+        script = (request, connection) -> RawHttp.write(connection, answer);
+
+        assertThat(client.tryForResult(TRY).toCompletableFuture().join().reply().toString())
+                .contains("UNSUPPORTED", "the result has 1048577 bytes, but the limit is 1048576");
+    }
+
+    @Test
     void aBodyThatEndsEarly_doesNotCount() {
         script = (request, connection) -> {
             RawHttp.write(connection, RawHttp.head(DONE_HEAD + "\ncontent-length: 9") + "part");

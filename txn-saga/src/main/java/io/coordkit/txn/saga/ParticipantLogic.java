@@ -7,7 +7,9 @@ import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.core.internal.participant.UndoableStep;
 import io.coordkit.txn.internal.PayloadChecks;
+import io.coordkit.txn.internal.PayloadSize;
 import io.coordkit.txn.spi.BranchReply;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -56,11 +58,17 @@ record ParticipantLogic<Q, R>(
     /** Returns the result as bytes; empty if the type has none. */
     Optional<Payload> act(LocalTransaction local, SagaCall call, LocalTransaction.Mark mark) throws SQLException {
         Q request = request(call);
-        Optional<R> result =
-                lend(local, mark, lent -> Optional.ofNullable(action.run(new ParticipantContext(call, lent), request)));
+        Optional<R> result = lend(
+                local,
+                mark,
+                lent -> Optional.ofNullable(UndoableStep.runAction(
+                        call.sagaName(),
+                        call.step(),
+                        compensation != null && !call.isForwardOnly(),
+                        () -> action.run(new ParticipantContext(call, lent), request))));
         try {
             return type.result()
-                    .map(codec -> Payload.of(PayloadChecks.writeReadable(
+                    .map(codec -> PayloadSize.result(PayloadChecks.writeReadable(
                             codec, result.orElseThrow(() -> new IllegalStateException("the action returned null")))));
         } catch (RuntimeException e) {
             throw unsupported(call + " is rolled back, because its result cannot be stored: " + e.getMessage()

@@ -13,6 +13,7 @@ import io.coordkit.saga.SignalOutcome;
 import io.coordkit.saga.internal.SagaNames;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.core.internal.participant.UndoableStep;
 import io.coordkit.txn.internal.PayloadChecks;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -28,6 +29,9 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     private final Runnable afterClose;
 
     private final SagaRegistry registry;
+
+    /** Not for a start in the caller's transaction. That is one of the step's own writes, which its undo knows. */
+    private final UndoableStep.Warnings insideSteps = new UndoableStep.Warnings();
 
     StandardSagas(SagaEngine engine, ServiceClaims claims, Runnable afterClose) {
         this.engine = engine;
@@ -47,6 +51,7 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     public <I> SagaRun start(Saga<I> definition, String id, I input) {
         SagaPlan<?> plan = planOf(definition);
         SagaRow row = newRow(plan, definition, id, input);
+        insideSteps.began("Saga", id);
         StepPool pool = plan.pools().get(0);
         if (!pool.tryEnter(false)) {
             SagaRun waiting = handle(row, input, engine.store.insert(row), null);

@@ -10,12 +10,13 @@ import io.coordkit.saga.SagaContext;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.saga.internal.StepCode;
 import io.coordkit.txn.ParticipantType;
-import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.participant.SettledResults;
+import io.coordkit.txn.core.internal.participant.UndoableStep;
 import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.internal.PayloadChecks;
+import io.coordkit.txn.internal.PayloadSize;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.TryReply;
 import java.time.Duration;
@@ -164,10 +165,15 @@ final class StepAttempt<I> {
         return engine.hook.run(saga.name(), row.id(), this::<Object>input, code);
     }
 
+    private <R extends @Nullable Object> R act(WorkGate.Work<R, Exception> action) throws Exception {
+        return UndoableStep.runAction(
+                saga.name(), row.current().name(), row.current().role() == StepList.Role.STEP, action);
+    }
+
     private <J, R> SagaChange local(SagaStep<J, R> step, StepCode.Local<J, R> code, SagaContext.Local scope)
             throws Exception {
         if (!isCompensation) {
-            return acted(StepResults.encode(step, code.action().run(scope, input())));
+            return acted(StepResults.encode(step, act(() -> code.action().run(scope, input()))));
         }
         if (row.stepNo < row.done) { // otherwise the action was in doubt, and an operator has undone it
             compensate(step, code.undo(), scope);
@@ -180,7 +186,7 @@ final class StepAttempt<I> {
         isCompensation &= row.stepNo < row.done || !code.guarantee().isAnswerRepeated();
         StepScope.WithKey scope = new StepScope.WithKey(stored, isCompensation);
         if (!isCompensation) {
-            return actedOutside(step, code, code.action().run(scope, input()));
+            return actedOutside(step, code, act(() -> code.action().run(scope, input())));
         }
         compensate(step, code.undo(), scope);
         success = new LateSuccess(row, true);
@@ -228,7 +234,8 @@ final class StepAttempt<I> {
             return change;
         }
         Q request = inHook(() -> code.request().apply(new StepScope(stored), input()));
-        TryReply reply = call.act(Payload.of(type.request().write(request)));
+        TryReply reply =
+                call.act(PayloadSize.request(type.name(), type.request().write(request)));
         if (reply.reply() instanceof BranchReply.Refused refusal && refusal.code() == BranchReply.Code.BUSINESS) {
             return refused(refusal, false);
         }

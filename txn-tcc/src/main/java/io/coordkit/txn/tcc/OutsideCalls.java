@@ -6,6 +6,7 @@ import io.coordkit.internal.logging.Runbook;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.core.internal.participant.UndoableStep;
 import io.coordkit.txn.internal.CallFailedException;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
@@ -104,7 +105,7 @@ final class OutsideCalls<Q, R> {
         OutsideCall outside = keyed(row.withStoredLog(call), Operation.TRY, 0);
         return outside(call, row, row.tried(), () -> {
             try {
-                return written(call, steps.onTry(outside, request));
+                return written(call, UndoableStep.runTry(call, () -> steps.onTry(outside, request)));
             } catch (RefusedException e) {
                 return new Answer<>(TryReply.of(e.toReply()), null, true);
             }

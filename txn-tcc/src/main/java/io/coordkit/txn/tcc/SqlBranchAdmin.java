@@ -17,6 +17,7 @@ import io.coordkit.txn.core.internal.participant.BranchTurns;
 import io.coordkit.txn.core.internal.participant.SettledResults;
 import io.coordkit.txn.internal.AttentionCause;
 import io.coordkit.txn.internal.OpenBranch;
+import io.coordkit.txn.internal.PayloadSize;
 import io.coordkit.txn.internal.StoredValues;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.tcc.BranchNotes.Stop;
@@ -197,7 +198,7 @@ final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source, Stored
 
     @Override
     public boolean settle(String id, String revision, byte[] result, String who, String why) {
-        Optional<Payload> given = Optional.of(Payload.of(result));
+        Optional<Payload> given = Optional.of(PayloadSize.result(result));
         String event = event("settled with a result", who, why);
         return act(id, revision, event, (sql, branch) -> settleRow(sql, branch, true, given));
     }

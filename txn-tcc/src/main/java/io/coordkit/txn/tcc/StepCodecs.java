@@ -8,6 +8,7 @@ import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.core.internal.participant.SettledResults;
 import io.coordkit.txn.internal.PayloadChecks;
+import io.coordkit.txn.internal.PayloadSize;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.Operation;
@@ -64,7 +65,7 @@ record StepCodecs<Q, R>(PayloadReader<Q> requests, Optional<Codec<R>> results) {
                 if (result == null) {
                     throw new IllegalArgumentException("the try returned null");
                 }
-                return Payload.of(PayloadChecks.writeReadable(codec, result));
+                return PayloadSize.result(PayloadChecks.writeReadable(codec, result));
             });
         } catch (RuntimeException e) {
             String reason = call + " is refused, because its result cannot be stored: " + e.getMessage();

@@ -8,6 +8,7 @@ import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.participant.ParticipantEntry;
 import io.coordkit.txn.core.internal.participant.SettledResults;
+import io.coordkit.txn.core.internal.participant.UndoableStep;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.BranchReply.Code;
@@ -172,7 +173,11 @@ final class TccGuard<Q, R> {
             throws SQLException {
         Optional<R> returned = entry.refusingForbidden(
                 call,
-                () -> lend(local, call, lent -> steps.onTry(new StepContext(call, lent, holds), codecs.request(call))));
+                () -> lend(
+                        local,
+                        call,
+                        lent -> UndoableStep.runTry(
+                                call, () -> steps.onTry(new StepContext(call, lent, holds), codecs.request(call)))));
         Optional<Payload> result = codecs.write(call, returned.orElse(null));
         if (result.isPresent()) {
             table.storeResult(local, call, result.get());

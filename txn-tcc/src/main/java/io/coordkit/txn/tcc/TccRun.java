@@ -68,6 +68,7 @@ final class TccRun implements TccCall {
     private <T> Outcome<T> begin(TccBody<T> body, CoordinatorEngine.Runner<T> runner, @Nullable LocalWork<T> work)
             throws InterruptedException {
         coordinator.requireReady();
+        coordinator.warnIfInsideStep(gid);
         TccEnlistment transaction = new TccEnlistment(gid, coordinator, terms);
         T value;
         try {

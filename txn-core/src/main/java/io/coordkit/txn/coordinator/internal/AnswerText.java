@@ -4,6 +4,7 @@ import io.coordkit.internal.logging.Remedy;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.txn.core.internal.participant.ParticipantEntry;
 import io.coordkit.txn.internal.FailureText;
+import io.coordkit.txn.internal.PayloadSize;
 import io.coordkit.txn.spi.BranchReply;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
@@ -29,8 +30,8 @@ public final class AnswerText {
     /**
      * Returns the reason for a refusal, as the caller of the transaction may see it. If the participant's business code
      * refused, this is the text that it gave. Other refusals come from Coordkit's code in the participant. Their texts
-     * describe internals, so this method returns a general text for them. The exception is a mistake in the
-     * business code, which fails every transaction until a developer has read the remedy.
+     * describe internals, so this method returns a general text for them. The exceptions are a mistake in the
+     * business code and an oversized result, which fail again until a developer has read the remedy.
      */
     static String forCaller(BranchReply.Refused refused) {
         return switch (refused.code()) {
@@ -43,7 +44,8 @@ public final class AnswerText {
             case UNSUPPORTED ->
                 refused.reason().startsWith(ParticipantEntry.FORBIDDEN)
                         ? refused.reason()
-                        : "it does not support this transaction; the application's log has the cause";
+                        : PayloadSize.oversizedResultIn(refused.reason())
+                                .orElse("it does not support this transaction; the application's log has the cause");
             case STALE_EPOCH -> "another coordinator has taken over the transaction";
             case UNKNOWN_PARTICIPANT -> "no participant of that name is served there. " + Remedy.SERVE_PARTICIPANT;
         };

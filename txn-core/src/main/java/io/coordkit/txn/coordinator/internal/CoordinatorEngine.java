@@ -12,6 +12,7 @@ import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.core.internal.InquiryAnswers;
 import io.coordkit.txn.core.internal.LogLocation;
 import io.coordkit.txn.core.internal.OpenRun;
+import io.coordkit.txn.core.internal.participant.UndoableStep;
 import io.coordkit.txn.core.internal.sql.SqlLogAccess;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.spi.Decision;
@@ -43,6 +44,7 @@ public final class CoordinatorEngine implements AutoCloseable {
     private final CoordinatorRuntime runtime;
     private final TransactionRunner transactions;
     private final Optional<LogLocator> locator;
+    private final UndoableStep.Warnings insideSteps = new UndoableStep.Warnings();
 
     public CoordinatorEngine(CoordinatorRuntime runtime) {
         this.runtime = runtime;
@@ -75,6 +77,11 @@ public final class CoordinatorEngine implements AutoCloseable {
     /** The name of this coordinator in its transaction log: its own name, a slash, and the number of this start. */
     public String name() {
         return runtime.membership().coordinator();
+    }
+
+    /** Call this on the thread that begins a transaction. See {@link UndoableStep}. */
+    public void warnIfInsideStep(String gid) {
+        insideSteps.began("Transaction", gid);
     }
 
     /**

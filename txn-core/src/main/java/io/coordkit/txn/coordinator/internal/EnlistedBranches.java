@@ -1,8 +1,8 @@
 package io.coordkit.txn.coordinator.internal;
 
 import io.coordkit.internal.logging.Remedy;
-import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.internal.PayloadSize;
 import io.coordkit.txn.spi.TxnBranch;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -49,7 +49,7 @@ public final class EnlistedBranches {
                     + participants.stream().sorted().toList() + ". " + Remedy.addParticipant(part, participant));
         }
         String id = Integer.toString(next());
-        add(new TxnBranch(id, participant, Payload.of(payload)));
+        add(new TxnBranch(id, participant, PayloadSize.request(participant, payload)));
         return id;
     }
 

@@ -15,6 +15,7 @@ import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnOrigin;
 import java.time.Duration;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -43,6 +44,7 @@ import org.slf4j.LoggerFactory;
  */
 final class FirstPhase {
     private static final Logger log = LoggerFactory.getLogger(FirstPhase.class);
+    private static final int LOGGED_VOTES = 10;
 
     private final String gid;
     private final CallContext context;
@@ -55,6 +57,7 @@ final class FirstPhase {
     /** The branches that have had their turn and have not voted yes in this round, by their ids. */
     private final Map<String, MissingVote> missing = new ConcurrentSkipListMap<>();
 
+    private final Set<String> yesVotes = ConcurrentHashMap.newKeySet();
     private final Set<TxnBranch> readOnly = ConcurrentHashMap.newKeySet();
     private volatile List<TxnBranch> started = List.of();
     private volatile boolean late;
@@ -148,14 +151,23 @@ final class FirstPhase {
     private void timedOut() {
         List<MissingVote> votes = List.copyOf(missing.values());
         Optional<PrepareOrder.LockWait> wait = order.lockWait(started, votes);
-        String likelyCause = wait.map(lock -> ". Likely cause: " + lock.cause()).orElse("");
+        String likelyCause = wait.map(lock -> ". Likely cause: " + lock.cause()).orElse("") + manyBranches();
         log.warn(
                 "Transaction {} is aborted at its deadline: {}{}{}",
                 gid,
-                votes.stream().map(MissingVote::toString).collect(Collectors.joining("; ")),
+                votes.stream().limit(LOGGED_VOTES).map(MissingVote::toString).collect(Collectors.joining("; "))
+                        + (votes.size() > LOGGED_VOTES ? "; and " + (votes.size() - LOGGED_VOTES) + " more" : ""),
                 likelyCause,
                 wait.map(lock -> ". " + lock.remedy()).orElse(""));
         verdict.complete(MissingVote.abort(votes, likelyCause));
+    }
+
+    /** Returns the end of an abort's reason; empty unless the transaction may have overloaded its participants itself. */
+    private String manyBranches() {
+        Set<String> all = new HashSet<>(yesVotes);
+        all.addAll(missing.keySet());
+        started.forEach(branch -> all.add(branch.id()));
+        return ManyBranches.advice(all.size(), yesVotes.size());
     }
 
     private void ask(List<TxnBranch> branches, int round, Runnable allYes) {
@@ -228,7 +240,7 @@ final class FirstPhase {
                     AnswerText.line(refused, null));
         }
         if (ConflictRefusals.isConflict(refused)) {
-            abort(new AbortCause(AbortCode.BUSY, branch.participant(), ""), refused.reason());
+            abort(new AbortCause(AbortCode.BUSY, branch.participant(), ""), refused.reason() + manyBranches());
             return;
         }
         abort(
@@ -296,6 +308,7 @@ final class FirstPhase {
                     readOnly.add(branch);
                 }
                 missing.remove(branch.id());
+                yesVotes.add(branch.id());
                 done.run();
             } else if (!verdict.isDone() && !isOver(left())) { // a call that its deadline has ended counts as silent
                 repeat(attempt, AnswerText.line(reply, failure), failure);

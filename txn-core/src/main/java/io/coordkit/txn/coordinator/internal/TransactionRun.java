@@ -181,6 +181,7 @@ final class TransactionRun implements OpenRun {
         List<TxnBranch> first = branches.stream()
                 .filter(branch -> !isCalled(branch) && !writer.votesLast(branch))
                 .toList();
+        runner.manyBranches().warnOnce(context.gid(), branches.size());
         List<TxnBranch> last = branches.stream().filter(writer::votesLast).toList();
         if (last.isEmpty()) {
             phase.start(first);

@@ -35,6 +35,7 @@ final class TransactionRunner {
     private final UnknownOutcomes unknown;
     private final RunningCalls calls = new RunningCalls();
     private final StackTraces traces = new StackTraces();
+    private final ManyBranches manyBranches = new ManyBranches();
     private final RecentAborts recentAborts;
 
     TransactionRunner(CoordinatorRuntime runtime) {
@@ -67,6 +68,10 @@ final class TransactionRunner {
 
     TransactionRecovery recovery() {
         return recovery;
+    }
+
+    ManyBranches manyBranches() {
+        return manyBranches;
     }
 
     RecentAborts recentAborts() {

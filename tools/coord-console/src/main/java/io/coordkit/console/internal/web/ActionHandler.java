@@ -6,6 +6,7 @@ import io.coordkit.console.internal.section.Section;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.txn.Payload;
+import io.coordkit.txn.internal.PayloadSize;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -81,7 +82,7 @@ final class ActionHandler {
         if (!action.takesResult()) {
             throw new RefusedRequestException(400, "This action takes no result");
         }
-        return Optional.of(Payload.of(text(body, "result").getBytes(StandardCharsets.UTF_8)));
+        return Optional.of(PayloadSize.result(text(body, "result").getBytes(StandardCharsets.UTF_8)));
     }
 
     private static String text(Object object, String name) {

@@ -1,0 +1,65 @@
+package io.coordkit.txn.core.internal.participant;
+
+import io.coordkit.internal.WorkGate;
+import io.coordkit.txn.spi.BranchCall;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Marks the thread of a step that an abort may undo: a try, the work of an XA participant, or a saga's action that has a
+ * compensation. A transaction or saga that begins there is independent, and outlasts the abort. That gets only a warning,
+ * because the application's cancel may reverse it. Thread-safe.
+ */
+public final class UndoableStep {
+    private static final Logger log = LoggerFactory.getLogger(UndoableStep.class);
+
+    /** Names the step; null outside of such a step. */
+    private static final ThreadLocal<String> CURRENT = new ThreadLocal<>();
+
+    private UndoableStep() {}
+
+    public static <T extends @Nullable Object, E extends Exception> T runTry(BranchCall call, WorkGate.Work<T, E> code)
+            throws E {
+        return run("the try of participant '" + call.participant() + "'", code);
+    }
+
+    /** @param isUndoable false if the saga can only go forward once the action is done */
+    public static <T extends @Nullable Object, E extends Exception> T runAction(
+            String saga, String step, boolean isUndoable, WorkGate.Work<T, E> code) throws E {
+        return isUndoable ? run("the action of step '" + step + "' of saga '" + saga + "'", code) : code.run();
+    }
+
+    private static <T extends @Nullable Object, E extends Exception> T run(String step, WorkGate.Work<T, E> code)
+            throws E {
+        String before = CURRENT.get();
+        CURRENT.set(step);
+        try {
+            return code.run();
+        } finally {
+            CURRENT.set(before);
+        }
+    }
+
+    /** The warnings of one component, which warns once for each step. Thread-safe. */
+    public static final class Warnings {
+        private final Set<String> warned = ConcurrentHashMap.newKeySet();
+
+        /** Call this on the thread that begins a transaction or saga. */
+        public void began(String kind, String id) {
+            String step = CURRENT.get();
+            if (step != null && warned.add(step)) {
+                log.warn(
+                        "{} '{}' begins inside {}, and is not undone with it: it takes effect even if the caller aborts"
+                                + " later. Let the caller call all participants, or begin this work after the commit."
+                                + " If your cancel or compensation reverses it, ignore this warning, which is logged"
+                                + " once. See docs/guides/transactions.md#call-chains",
+                        kind,
+                        id,
+                        step);
+            }
+        }
+    }
+}
