@@ -97,6 +97,9 @@ public interface Dialect {
      */
     ServerTraits traits(Statements sql) throws SQLException;
 
+    /** Whether, in auto-commit mode, this driver may run each statement of one text in a transaction of its own. */
+    boolean mayCommitBetweenStatements(Connection connection);
+
     /** The largest value that a statement can write. */
     SizeLimit largestValue(Statements sql) throws SQLException;
 

@@ -139,6 +139,11 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
+    public boolean mayCommitBetweenStatements(Connection connection) {
+        return true;
+    }
+
+    @Override
     public void endAbandonedTransaction(Connection connection) throws SQLException {
         connection.rollback();
     }

@@ -243,6 +243,11 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
+    public boolean mayCommitBetweenStatements(Connection connection) {
+        return true;
+    }
+
+    @Override
     public void endAbandonedTransaction(Connection connection) throws SQLException {
         connection.rollback();
     }

@@ -163,6 +163,24 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     /**
+     * In simple mode, pgjdbc sends each statement as a query of its own. With {@code stringtype=unspecified}, it has the
+     * server describe a statement. If the result has a column of unbounded size, the driver then sends a Sync before that
+     * statement, which commits. A driver that cannot be asked counts as a default one.
+     */
+    @Override
+    public boolean mayCommitBetweenStatements(Connection connection) {
+        try {
+            DriverTypes.Unwrapped driver = DriverTypes.unwrap(connection, "org.postgresql.core.BaseConnection")
+                    .orElse(null);
+            return driver != null
+                    && (driver.call("getStringVarcharFlag").equals(false)
+                            || driver.call("getPreferQueryMode").toString().equals("SIMPLE"));
+        } catch (SQLException | ReflectiveOperationException | RuntimeException e) { // wrappers throw anything
+            return false;
+        }
+    }
+
+    /**
      * A rollback also undoes {@code SET}. HikariCP sets the schema of a new connection in a transaction that it leaves
      * open. So a transaction that has written nothing is committed, and the application keeps its schema.
      */

@@ -61,7 +61,8 @@ public class Statements {
     /** Runs a statement that has no arguments, and ignores its result. */
     public final void execute(String sql) throws SQLException {
         try (Statement statement = connection.createStatement()) {
-            run(statement, () -> statement.execute(prefix + sql));
+            Text text = textOf(sql);
+            run(statement, () -> send(text, () -> statement.execute(text.sql())));
         }
     }
 
@@ -76,13 +77,14 @@ public class Statements {
 
     /** Runs a statement, and returns the number of rows that it has written. */
     public final int update(String sql, @Nullable Object... arguments) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(prefix + sql)) {
+        Text text = textOf(sql);
+        try (PreparedStatement statement = connection.prepareStatement(text.sql())) {
             bind(statement, arguments);
             return run(
                     statement,
                     () -> prefix.isEmpty()
                             ? statement.executeUpdate()
-                            : afterPrefix(statement).getUpdateCount());
+                            : afterPrefix(text, statement).getUpdateCount());
         }
     }
 
@@ -126,14 +128,16 @@ public class Statements {
 
     /** Runs a query, and returns all its rows. */
     public final <T> List<T> list(Row<T> reader, String sql, @Nullable Object... arguments) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(prefix + sql)) {
+        Text text = textOf(sql);
+        try (PreparedStatement statement = connection.prepareStatement(text.sql())) {
+            statement.setMaxRows(0); // Connector/J takes a default from the option maxRows
             bind(statement, arguments);
             return read(
                     run(
                             statement,
                             () -> prefix.isEmpty()
                                     ? statement.executeQuery()
-                                    : afterPrefix(statement).getResultSet()),
+                                    : afterPrefix(text, statement).getResultSet()),
                     reader);
         }
     }
@@ -165,7 +169,13 @@ public class Statements {
         }
     }
 
-    /** Sends a setting that ends with its transaction before each of these statements, in the same round trip. */
+    /**
+     * Sends a setting that ends with its transaction before each of these statements, in the same round trip.
+     *
+     * <p>In auto-commit mode, the two share an implicit transaction, unless the driver {@linkplain
+     * Dialect#mayCommitBetweenStatements separates them}. Then the text also gets {@code BEGIN} and {@code COMMIT}. The
+     * commit travels with the statement, so a process that freezes still holds no row lock.
+     */
     public final <T> T sendingFirst(StatementSetting setting, Call<T> statements) throws SQLException {
         String outer = prefix;
         prefix = setting.equals(StatementSetting.NONE) ? outer : setting.set() + "; ";
@@ -195,10 +205,43 @@ public class Statements {
     /** Called if a setting stays on the connection. Usually the connection is lost then. */
     protected void notRestored(Exception failure) {}
 
-    private static Statement afterPrefix(PreparedStatement statement) throws SQLException {
-        statement.execute();
+    /** Whether the next statement is known to run outside any transaction. */
+    protected boolean commitsEachStatement() {
+        return false;
+    }
+
+    /** A statement with its prefix, and whether {@code BEGIN} and {@code COMMIT} enclose them. */
+    private record Text(String sql, boolean isEnclosed) {}
+
+    private Text textOf(String sql) {
+        return !prefix.isEmpty() && commitsEachStatement() && dialect.mayCommitBetweenStatements(connection)
+                ? new Text("BEGIN; " + prefix + sql + "\n; COMMIT", true)
+                : new Text(prefix + sql, false);
+    }
+
+    private Statement afterPrefix(Text text, PreparedStatement statement) throws SQLException {
+        var unused = send(text, statement::execute);
+        if (text.isEnclosed()) {
+            statement.getMoreResults();
+        }
         statement.getMoreResults();
         return statement;
+    }
+
+    /** After a failure, the server skips the {@code COMMIT} of an enclosed statement, so it needs a rollback. */
+    private <T> T send(Text text, Call<T> call) throws SQLException {
+        try {
+            return call.run();
+        } catch (SQLException | RuntimeException e) {
+            if (text.isEnclosed()) {
+                try (Statement rollback = connection.createStatement()) {
+                    rollback.execute("ROLLBACK");
+                } catch (SQLException | RuntimeException lost) {
+                    notRestored(lost);
+                }
+            }
+            throw e;
+        }
     }
 
     private static void bind(PreparedStatement statement, @Nullable Object... arguments) throws SQLException {

@@ -156,6 +156,11 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
     }
 
     @Override
+    protected boolean commitsEachStatement() {
+        return !isInTransaction;
+    }
+
+    @Override
     protected void notRestored(Exception failure) {
         log.debug("A connection is dropped, because its state cannot be restored", failure);
         health = Health.BROKEN;
