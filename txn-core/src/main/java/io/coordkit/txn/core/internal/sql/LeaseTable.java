@@ -80,7 +80,8 @@ public final class LeaseTable {
                 "UPDATE " + leases + " SET until_ms = " + now + " + ? WHERE coordinator = ? AND until_ms > 0",
                 lease.toMillis(),
                 coordinator);
-        return updated == 0 ? Optional.empty() : read(sql, coordinator);
+        // With useAffectedRows=true, MySQL's driver does not count a lease that was written in the same millisecond.
+        return read(sql, coordinator).filter(read -> updated > 0 || read.until().isAfter(Instant.EPOCH));
     }
 
     private Optional<CoordinatorLease> read(Statements sql, String coordinator) throws SQLException {
