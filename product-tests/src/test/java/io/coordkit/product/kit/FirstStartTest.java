@@ -14,8 +14,11 @@ import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.tcc.TccSteps;
 import javax.sql.DataSource;
+import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.slf4j.LoggerFactory;
 
 /** What a new user reads in the log. */
@@ -44,6 +47,50 @@ class FirstStartTest {
                 .containsPattern("IDs 'event': the first ID waits [1-5] s")
                 .containsOnlyOnce("coordkit.ids.event.window");
         assertThat(logOfStart(withSnowflake(database))).doesNotContain("the first ID waits");
+    }
+
+    /** The server is PostgreSQL, where a function of the test hides the built-in {@code version()}. */
+    @ParameterizedTest
+    @CsvSource({
+        "TiDB, 8.0.11-TiDB-v8.5.3",
+        "Vitess, 8.0.30-Vitess",
+        "CockroachDB, CockroachDB CCL v25.4.0 (x86_64-pc-linux-gnu)",
+        "YugabyteDB, PostgreSQL 11.2-YB-2024.2.0.0-b0 on x86_64-pc-linux-gnu"
+    })
+    void unsupportedDatabase_isNamedOnce_whicheverComponentsOpen(String product, String version) {
+        String shop = reporting(version);
+        String log = logOfStart(Coordkit.on(Database.H2.create())
+                .set("coordkit.locks.uri", shop)
+                .set("coordkit.ids.order.store", shop)
+                .set("coordkit.two-phase.databases.shop.jdbc-url", shop)
+                .set("coordkit.two-phase.databases.bank.jdbc-url", reporting(version)));
+
+        assertThat(log.lines().filter(line -> line.contains("does not support")))
+                .hasSize(2)
+                .doesNotHaveDuplicates()
+                .allMatch(line -> line.contains(" is " + product + ","));
+    }
+
+    private static String reporting(String version) {
+        String url = Database.POSTGRESQL.createUrl() + "&currentSchema=public,pg_catalog";
+        String function = "CREATE FUNCTION version() RETURNS text LANGUAGE sql AS $$SELECT '" + version + "'$$";
+        Jdbi.create(url).useHandle(db -> db.execute(function));
+        return url;
+    }
+
+    @ParameterizedTest
+    @CsvSource({"POSTGRESQL, prepareThreshold=-1, prepareThreshold=1", "MARIADB, maxRows=1000, maxRows=-1"})
+    void harmfulOptionOfTheDriver_isNamedOnce(Database kind, String harmful, String harmless) {
+        assertThat(logOfStart(withLocksAndTwoPhase(kind.createUrl() + "&" + harmful)))
+                .containsOnlyOnce(harmful);
+        assertThat(logOfStart(withLocksAndTwoPhase(kind.createUrl() + "&" + harmless)))
+                .doesNotContain("prepareThreshold", "maxRows", "does not support");
+    }
+
+    private static CoordkitSetup withLocksAndTwoPhase(String url) {
+        return Coordkit.on(Database.H2.create())
+                .set("coordkit.locks.uri", url)
+                .set("coordkit.two-phase.databases.shop.jdbc-url", url);
     }
 
     private static CoordkitSetup withSnowflake(DataSource database) {

@@ -18,6 +18,7 @@ import io.coordkit.jdbc.internal.pool.KnownPool;
 import io.coordkit.jdbc.internal.pool.NoConnectionException;
 import io.coordkit.jdbc.internal.source.EmbeddedFiles;
 import io.coordkit.jdbc.internal.source.OwnSource;
+import io.coordkit.jdbc.internal.source.UnsupportedSetups;
 import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.sql.JdbcUrl;
 import java.sql.SQLException;
@@ -117,6 +118,7 @@ public final class SqlClient {
             String url = String.valueOf(session.connection().getMetaData().getURL());
             sameDatabase.add(url);
             String location = JdbcUrl.place(url);
+            UnsupportedSetups.warn(session, location);
             session.dialect().requireDurable(session, location, this::warnOnce);
             Optional<String> chosen = schema.isPresent() ? schema : lostSchema(session);
             TableCatalog tables = chosen.isPresent()

@@ -3,9 +3,11 @@ package io.coordkit.jdbc.internal.xa;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements.Call;
+import io.coordkit.jdbc.internal.source.UnsupportedSetups;
 import io.coordkit.jdbc.internal.timeout.StatementWatchdog;
 import io.coordkit.sql.JdbcUrl;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.function.Consumer;
 import javax.sql.XADataSource;
@@ -73,8 +75,23 @@ public final class XaConnector {
                             + " connectTimeout",
                     database);
         }
+        warnOfRowLimit(session);
+        UnsupportedSetups.warn(session, JdbcUrl.place(url));
         session.dialect().requireDurable(session, JdbcUrl.place(url), log::warn);
         ownWrites = session.dialect().traits(session).ownWrites();
+    }
+
+    /** Connector/J lists the prepared branches with a statement of its own, whose limit Coordkit cannot lift. */
+    private void warnOfRowLimit(XaSession session) throws SQLException {
+        try (Statement statement = session.connection().createStatement()) {
+            if (statement.getMaxRows() > 0) {
+                log.warn(
+                        "The data source of database '{}' has maxRows={}. Recovery sees only that many prepared"
+                                + " branches of the server, so others can keep their rows locked. Remove maxRows",
+                        database,
+                        statement.getMaxRows());
+            }
+        }
     }
 
     /**
