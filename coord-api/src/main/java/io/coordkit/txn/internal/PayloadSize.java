@@ -16,7 +16,7 @@ public final class PayloadSize {
 
     private PayloadSize() {}
 
-    /** @throws IllegalArgumentException if the request is too large */
+    /** Returns a request, or throws an {@link IllegalArgumentException} if it is too large. */
     public static Payload request(String participant, byte[] bytes) {
         if (bytes.length > Payload.MAX_BYTES) {
             throw new IllegalArgumentException(
@@ -25,7 +25,7 @@ public final class PayloadSize {
         return Payload.of(bytes);
     }
 
-    /** @throws IllegalArgumentException if the result is too large */
+    /** Returns a result, or throws an {@link IllegalArgumentException} if it is too large. */
     public static Payload result(byte[] bytes) {
         if (bytes.length > Payload.MAX_BYTES) {
             throw new IllegalArgumentException(RESULT + bytes.length + LIMIT);

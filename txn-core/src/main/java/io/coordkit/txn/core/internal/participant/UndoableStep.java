@@ -26,7 +26,7 @@ public final class UndoableStep {
         return run("the try of participant '" + call.participant() + "'", code);
     }
 
-    /** @param isUndoable false if the saga can only go forward once the action is done */
+    /** Runs a saga's action. It is not undoable if the saga can only go forward once the action is done. */
     public static <T extends @Nullable Object, E extends Exception> T runAction(
             String saga, String step, boolean isUndoable, WorkGate.Work<T, E> code) throws E {
         return isUndoable ? run("the action of step '" + step + "' of saga '" + saga + "'", code) : code.run();
