@@ -6,6 +6,7 @@ import io.coordkit.internal.StoreUse;
 import io.coordkit.internal.assembly.Assembly;
 import io.coordkit.internal.assembly.PartKey;
 import io.coordkit.internal.assembly.ServiceDescription;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockGuarantee;
 import io.coordkit.observe.CoordObserver;
@@ -117,7 +118,7 @@ public final class Coordkit implements AutoCloseable, OpenParts {
     public IdGenerator ids(String tag) {
         return parts.part(PartKey.ids(tag))
                 .orElseThrow(() -> missing(
-                        "No ids configured for tag '" + tag + "', only for " + idTags(),
+                        "No ids configured for tag '" + LogText.excerpt(tag) + "', only for " + idTags(),
                         "Set coordkit.ids." + tag + ".type and the store of that tag"));
     }
 

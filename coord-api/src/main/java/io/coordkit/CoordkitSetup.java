@@ -4,6 +4,7 @@ import io.coordkit.internal.assembly.Assembly;
 import io.coordkit.internal.assembly.DeclaredLocks;
 import io.coordkit.internal.assembly.ServiceDescription;
 import io.coordkit.internal.hook.HookRunner;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.outbox.AsyncDestination;
 import io.coordkit.outbox.Destination;
@@ -254,8 +255,8 @@ public final class CoordkitSetup {
      */
     public CoordkitSetup set(String key, String value) {
         if (!key.startsWith(ServiceDescription.PREFIX)) {
-            throw new ConfigurationException(
-                    "The key of a setting must begin with " + ServiceDescription.PREFIX + ", was '" + key + "'");
+            throw new ConfigurationException("The key of a setting must begin with " + ServiceDescription.PREFIX
+                    + ", was '" + LogText.excerpt(key) + "'");
         }
         return settings(CoordkitConfig.fromMap(Map.of(key, value)));
     }

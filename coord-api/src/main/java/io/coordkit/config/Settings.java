@@ -4,6 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.internal.DurationParser;
 import io.coordkit.config.internal.SpellingSuggestion;
 import io.coordkit.internal.assembly.PartContext;
+import io.coordkit.internal.logging.LogText;
 import java.math.BigInteger;
 import java.time.Duration;
 import java.util.Arrays;
@@ -284,7 +285,7 @@ public final class Settings {
                 .orElseThrow(() -> {
                     List<String> names = choices.stream().map(name).toList();
                     return new ConfigurationException(prefix + key + " must be one of " + String.join(", ", names)
-                            + ", was '" + text + "'" + SpellingSuggestion.hint(text, names));
+                            + ", was '" + LogText.excerpt(text) + "'" + SpellingSuggestion.hint(text, names));
                 });
     }
 
@@ -293,7 +294,8 @@ public final class Settings {
             try {
                 return parse.apply(value);
             } catch (IllegalArgumentException e) {
-                throw new ConfigurationException(prefix + key + " must be " + what + ", was '" + value + "'", e);
+                throw new ConfigurationException(
+                        prefix + key + " must be " + what + ", was '" + LogText.excerpt(value) + "'", e);
             }
         });
     }

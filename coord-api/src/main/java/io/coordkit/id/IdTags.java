@@ -1,5 +1,7 @@
 package io.coordkit.id;
 
+import io.coordkit.internal.logging.LogText;
+
 /**
  * The rules for tags. A tag is the name of a sequence of ids, for example {@code order}. It has 1 to 128 characters and
  * no control characters. It has no white space at either end, because some databases ignore such white space in
@@ -17,12 +19,13 @@ public final class IdTags {
      */
     public static String require(String tag) {
         if (tag.isEmpty() || tag.length() > MAX_LENGTH) {
-            throw new IllegalArgumentException(
-                    "tag must have 1 to " + MAX_LENGTH + " characters, had " + tag.length() + ": '" + tag + "'");
+            throw new IllegalArgumentException("tag must have 1 to " + MAX_LENGTH + " characters, had " + tag.length()
+                    + ": '" + LogText.excerpt(tag) + "'");
         }
         if (!tag.equals(tag.strip()) || tag.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException(
-                    "tag must have no control characters and no white space at its ends, was '" + tag + "'");
+                    "tag must have no control characters and no white space at its ends, was '" + LogText.excerpt(tag)
+                            + "'");
         }
         return tag;
     }

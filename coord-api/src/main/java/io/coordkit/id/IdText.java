@@ -1,5 +1,6 @@
 package io.coordkit.id;
 
+import io.coordkit.internal.logging.LogText;
 import java.util.Arrays;
 
 /**
@@ -104,7 +105,8 @@ public final class IdText {
     public long decode(String text) {
         boolean ignoresCase = values['a'] == values['A'];
         if (!text.regionMatches(ignoresCase, 0, prefix, 0, prefix.length())) {
-            throw new IllegalArgumentException("id must begin with '" + prefix + "', was '" + text + "'");
+            throw new IllegalArgumentException(
+                    "id must begin with '" + prefix + "', was '" + LogText.excerpt(text) + "'");
         }
         StringBuilder digits = new StringBuilder();
         for (int i = prefix.length(); i < text.length(); i++) {
@@ -112,7 +114,7 @@ public final class IdText {
             int value = character < ASCII ? values[character] : NO_DIGIT;
             if (value == NO_DIGIT) {
                 throw new IllegalArgumentException(
-                        "id contains a character that its format does not use, was '" + text + "'");
+                        "id contains a character that its format does not use, was '" + LogText.excerpt(text) + "'");
             }
             if (value != IGNORED) {
                 digits.append(alphabet.charAt(value));
@@ -120,11 +122,11 @@ public final class IdText {
         }
         if (digits.length() != width + (checked ? 1 : 0)) {
             throw new IllegalArgumentException(
-                    "id must have " + (width + (checked ? 1 : 0)) + " digits, was '" + text + "'");
+                    "id must have " + (width + (checked ? 1 : 0)) + " digits, was '" + LogText.excerpt(text) + "'");
         }
         String number = digits.substring(0, width);
         if (checked && alphabet.charAt(checkDigit(number)) != digits.charAt(width)) {
-            throw new IllegalArgumentException("id has a wrong check digit, was '" + text + "'");
+            throw new IllegalArgumentException("id has a wrong check digit, was '" + LogText.excerpt(text) + "'");
         }
         try {
             long id = 0;
@@ -133,7 +135,7 @@ public final class IdText {
             }
             return id;
         } catch (ArithmeticException e) {
-            throw new IllegalArgumentException("id must fit into 63 bits, was '" + text + "'", e);
+            throw new IllegalArgumentException("id must fit into 63 bits, was '" + LogText.excerpt(text) + "'", e);
         }
     }
 

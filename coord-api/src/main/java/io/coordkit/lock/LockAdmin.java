@@ -207,9 +207,10 @@ public final class LockAdmin {
             throws InterruptedException {
         if (reason.isBlank()
                 || reason.length() > LONGEST_REASON
-                || !LockArguments.printable(reason).equals(reason)) {
+                || !LogText.escape(reason).equals(reason)) {
             throw new IllegalArgumentException("reason must have 1 to " + LONGEST_REASON
-                    + " characters, without control characters and not only blanks, was '" + reason + "'");
+                    + " characters, without control characters and not only blanks, was '" + LogText.excerpt(reason)
+                    + "'");
         }
         List<LockStatus> released = new ArrayList<>();
         for (LockStatus holder : holders(name).stream().filter(isMeant).toList()) {

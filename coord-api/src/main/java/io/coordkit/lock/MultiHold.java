@@ -1,5 +1,6 @@
 package io.coordkit.lock;
 
+import io.coordkit.internal.logging.LogText;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.Collections;
@@ -54,7 +55,8 @@ public final class MultiHold implements AutoCloseable {
     public Hold hold(String name) {
         Hold hold = holds.get(name);
         if (hold == null) {
-            throw new IllegalArgumentException("name must be one of " + holds.keySet() + ", was '" + name + "'");
+            throw new IllegalArgumentException(
+                    "name must be one of " + holds.keySet() + ", was '" + LogText.excerpt(name) + "'");
         }
         return hold;
     }

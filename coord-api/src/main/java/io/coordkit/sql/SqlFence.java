@@ -1,6 +1,7 @@
 package io.coordkit.sql;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
@@ -201,7 +202,8 @@ public final class SqlFence {
 
     private static String identifier(String field, String value, Pattern form) {
         if (!form.matcher(value).matches()) {
-            throw new IllegalArgumentException(field + " must be a plain SQL identifier, was '" + value + "'");
+            throw new IllegalArgumentException(
+                    field + " must be a plain SQL identifier, was '" + LogText.excerpt(value) + "'");
         }
         return value;
     }

@@ -2,6 +2,7 @@ package io.coordkit.config.internal;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.internal.logging.LogText;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -45,11 +46,11 @@ public final class KeyPrefix {
         List<String> parts = List.of(name.split("[:/]", -1));
         if (name.length() > LONGEST || !parts.stream().allMatch(PART.asMatchPredicate())) {
             throw new ConfigurationException(key + " must be a name such as shop or apps/shop, of at most " + LONGEST
-                    + " letters, digits and the characters _ . - : /, was '" + text + "'");
+                    + " letters, digits and the characters _ . - : /, was '" + LogText.excerpt(text) + "'");
         }
         if (parts.subList(0, parts.size() - 1).stream().anyMatch(OWN_NAMES::contains)) {
             throw new ConfigurationException(key + " must not lie below ck, ckr or coordkit, because Coordkit stores"
-                    + " the keys of other applications there. It was '" + text + "'");
+                    + " the keys of other applications there. It was '" + LogText.excerpt(text) + "'");
         }
         return new KeyPrefix(name);
     }

@@ -2,6 +2,7 @@ package io.coordkit.config.internal;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.internal.logging.LogText;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -67,7 +68,7 @@ public final class SettingTable {
             Optional<String> text = settings.text(name);
             if (text.isPresent() && !text.get().matches("[!-~]{1,64}")) {
                 throw new ConfigurationException(
-                        settings.fullKey(name) + " must be " + range + ", was '" + text.get() + "'");
+                        settings.fullKey(name) + " must be " + range + ", was '" + LogText.excerpt(text.get()) + "'");
             }
             return text;
         };

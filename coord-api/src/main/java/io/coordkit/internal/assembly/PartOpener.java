@@ -10,6 +10,7 @@ import io.coordkit.id.IdGeneratorProvider;
 import io.coordkit.id.IdTags;
 import io.coordkit.internal.ModuleVersions;
 import io.coordkit.internal.classpath.ServiceFiles;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.Locks;
 import io.coordkit.observe.CoordObserver;
@@ -201,12 +202,12 @@ public record PartOpener(PartSettings settings) {
         if (known.contains(SpellingSuggestion.plain(type))) {
             throw ServiceFiles.notFound(
                     IdGeneratorProvider.class,
-                    "Ids '" + tag + "' have the type '" + type + "' (" + key
+                    "Ids '" + tag + "' have the type '" + LogText.excerpt(type) + "' (" + key
                             + "), but its module is not on the class path; "
                             + ModuleVersions.add("id-" + SpellingSuggestion.plain(type)));
         }
-        throw new ConfigurationException(key + " must be one of " + String.join(", ", known) + ", was '" + type + "'"
-                + SpellingSuggestion.hint(type, known));
+        throw new ConfigurationException(key + " must be one of " + String.join(", ", known) + ", was '"
+                + LogText.excerpt(type) + "'" + SpellingSuggestion.hint(type, known));
     }
 
     /** Only logs a failure, so that the caller also closes the other objects. */

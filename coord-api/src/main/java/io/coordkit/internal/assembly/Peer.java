@@ -6,6 +6,7 @@ import io.coordkit.config.internal.ParticipantSetting;
 import io.coordkit.config.internal.Setting;
 import io.coordkit.config.internal.StoreUri;
 import io.coordkit.config.internal.TccSetting;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.spi.DestinationProvider;
 import io.coordkit.saga.spi.SagaEndpoint;
@@ -188,7 +189,7 @@ public record Peer(String name, String url, @Nullable Object client, Settings se
                 return ofApplication;
             }
             throw new ConfigurationException(
-                    key + " is '" + url + "', but there is no Tcc or InquiryEndpoint of that name");
+                    key + " is '" + LogText.excerpt(url) + "', but there is no Tcc or InquiryEndpoint of that name");
         }
         InquiryEndpoint remote = new Peer(key, url, null, log)
                 .connect(

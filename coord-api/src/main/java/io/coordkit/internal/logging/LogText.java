@@ -10,6 +10,11 @@ import java.util.regex.Pattern;
  */
 public final class LogText {
     private static final int BRIEF = 300;
+    private static final int EXCERPT = 100;
+
+    /** Longer than any password, and short enough for a quick search. */
+    private static final int SEARCHED_FOR_SECRETS = 10_000;
+
     private static final Pattern LINE_END = Pattern.compile("[ \\t\\r]*\\n\\s*");
 
     private LogText() {}
@@ -75,6 +80,18 @@ public final class LogText {
     public static String brief(String text) {
         String line = text.strip().lines().findFirst().orElse("");
         return escape(line.length() <= BRIEF ? line : line.substring(0, BRIEF - 3) + "...");
+    }
+
+    /**
+     * Returns at most 100 characters of a user's input, for a message that quotes it. A longer text loses its passwords
+     * before the cut, because {@link SecretMasking} cannot recognize the beginning of one.
+     */
+    public static String excerpt(String input) {
+        if (input.length() <= EXCERPT) {
+            return input;
+        }
+        String hidden = SecretMasking.hide(input.substring(0, Math.min(input.length(), SEARCHED_FOR_SECRETS)));
+        return hidden.substring(0, Math.min(hidden.length(), EXCERPT - 3)) + "...";
     }
 
     private static boolean isUnsafe(char c) {

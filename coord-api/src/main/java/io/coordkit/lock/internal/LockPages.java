@@ -45,7 +45,7 @@ public final class LockPages {
 
     /** Returns the exception for a cursor that no page has returned. */
     public static IllegalArgumentException unknownCursor(String after) {
-        return new IllegalArgumentException(
-                "after must be the value of next of an earlier page, was '" + LogText.brief(after) + "'");
+        return new IllegalArgumentException("after must be the value of next of an earlier page, was '"
+                + LogText.brief(LogText.excerpt(after)) + "'");
     }
 }

@@ -3,6 +3,7 @@ package io.coordkit.outbox.internal;
 import static java.nio.charset.StandardCharsets.ISO_8859_1;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.Codec;
 import java.io.IOException;
 import java.net.URLDecoder;
@@ -59,12 +60,12 @@ public final class MessageHeaders {
 
     private static int size(String name, @Nullable String value) {
         if (isReserved(MessageLimits.name("The name of a header", name))) {
-            throw new IllegalArgumentException("The header '" + name
+            throw new IllegalArgumentException("The header '" + LogText.excerpt(name)
                     + "' is reserved, as are traceparent and all names that begin with coordkit-. Choose another name");
         }
         if (value == null) {
             throw new IllegalArgumentException(
-                    "The header '" + name + "' is null. Leave it out, or pass an empty text");
+                    "The header '" + LogText.excerpt(name) + "' is null. Leave it out, or pass an empty text");
         }
         return name.length() + Codec.text().write(value).length;
     }

@@ -20,7 +20,7 @@ public final class MessageLimits {
         Objects.requireNonNull(name, () -> field + " must not be null");
         if (name.isEmpty() || name.length() > MAX_NAME || !name.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
             throw new IllegalArgumentException(field + " must be 1 to " + MAX_NAME
-                    + " printable ASCII characters without spaces, was '" + LogText.brief(name) + "'");
+                    + " printable ASCII characters without spaces, was '" + LogText.brief(LogText.excerpt(name)) + "'");
         }
         return name;
     }

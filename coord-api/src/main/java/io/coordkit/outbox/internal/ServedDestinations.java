@@ -5,6 +5,7 @@ import io.coordkit.internal.admission.SharedPool;
 import io.coordkit.internal.budget.BudgetPermit;
 import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.logging.LogContext;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Remedy;
 import io.coordkit.internal.logging.Throttle;
 import io.coordkit.outbox.Destination;
@@ -60,8 +61,8 @@ public final class ServedDestinations {
     public Optional<String> unknown(Message message) {
         return served.containsKey(message.destination())
                 ? Optional.empty()
-                : Optional.of("no destination '" + message.destination() + "' is served here, only " + served.keySet()
-                        + ". " + Remedy.SERVE_DESTINATION);
+                : Optional.of("no destination '" + LogText.excerpt(message.destination()) + "' is served here, only "
+                        + served.keySet() + ". " + Remedy.SERVE_DESTINATION);
     }
 
     /** Delivers a message whose destination is not {@link #unknown}. The stage completes with that message. */

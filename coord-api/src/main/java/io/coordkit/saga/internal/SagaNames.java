@@ -17,7 +17,7 @@ public final class SagaNames {
     public static String name(String field, String name) {
         if (!NAME.matcher(name).matches()) {
             throw new IllegalArgumentException(field + " must be 1 to 64 ASCII letters, digits, dots, hyphens and"
-                    + " underscores, was '" + LogText.brief(name) + "'");
+                    + " underscores, was '" + LogText.brief(LogText.excerpt(name)) + "'");
         }
         return name;
     }
@@ -25,7 +25,7 @@ public final class SagaNames {
     public static String id(String id) {
         if (id.isEmpty() || id.length() > MAX_ID || id.chars().anyMatch(c -> c <= ' ' || c > '~')) {
             throw new IllegalArgumentException("The id of a saga must be 1 to " + MAX_ID
-                    + " printable ASCII characters without spaces, was '" + LogText.brief(id) + "'");
+                    + " printable ASCII characters without spaces, was '" + LogText.brief(LogText.excerpt(id)) + "'");
         }
         return id;
     }

@@ -1,5 +1,6 @@
 package io.coordkit.saga.spi;
 
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.spi.TxnNames;
 import java.time.Instant;
@@ -173,7 +174,7 @@ public final class SagaCall {
     private static String check(String field, String value) {
         if (value.isEmpty() || value.length() > MAX_NAME || value.chars().anyMatch(c -> c <= ' ' || c > '~')) {
             throw new IllegalArgumentException(field + " must be 1 to " + MAX_NAME
-                    + " printable ASCII characters without spaces, was '" + value + "'");
+                    + " printable ASCII characters without spaces, was '" + LogText.excerpt(value) + "'");
         }
         return value;
     }

@@ -1,5 +1,7 @@
 package io.coordkit.txn.spi;
 
+import io.coordkit.internal.logging.LogText;
+
 /**
  * The decision to commit or to abort a transaction. Immutable.
  *
@@ -16,7 +18,8 @@ public record Decision(boolean isCommit, String reason) {
 
     public Decision {
         if (isCommit && !reason.isEmpty()) {
-            throw new IllegalArgumentException("reason of a commit must be empty, was '" + reason + "'");
+            throw new IllegalArgumentException(
+                    "reason of a commit must be empty, was '" + LogText.excerpt(reason) + "'");
         }
         reason = cut(reason.replace('\0', ' '));
     }

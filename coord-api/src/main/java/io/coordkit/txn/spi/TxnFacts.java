@@ -1,5 +1,6 @@
 package io.coordkit.txn.spi;
 
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.AbortCode;
 import java.util.Optional;
@@ -33,8 +34,8 @@ public record TxnFacts(
 
     public TxnFacts {
         if (!KIND.matcher(kind).matches()) {
-            throw new IllegalArgumentException(
-                    "kind must be at most 16 lower-case letters, digits and hyphens, was '" + kind + "'");
+            throw new IllegalArgumentException("kind must be at most 16 lower-case letters, digits and hyphens, was '"
+                    + LogText.excerpt(kind) + "'");
         }
         if (!abortParticipant.isEmpty()) {
             TxnNames.participant(abortParticipant);
@@ -42,8 +43,8 @@ public record TxnFacts(
         if (!businessCode.isEmpty()) {
             TxnNames.businessCode(businessCode);
             if (abortCode != AbortCode.REFUSED) {
-                throw new IllegalArgumentException(
-                        "businessCode must be empty unless abortCode is REFUSED, was '" + businessCode + "'");
+                throw new IllegalArgumentException("businessCode must be empty unless abortCode is REFUSED, was '"
+                        + LogText.excerpt(businessCode) + "'");
             }
         }
         traceparent = TRACEPARENT.matcher(traceparent).matches() ? traceparent : "";

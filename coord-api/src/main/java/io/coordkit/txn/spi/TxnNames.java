@@ -1,5 +1,6 @@
 package io.coordkit.txn.spi;
 
+import io.coordkit.internal.logging.LogText;
 import java.util.regex.Pattern;
 
 /**
@@ -77,7 +78,8 @@ public final class TxnNames {
     public static String businessCode(String code) {
         if (!isBusinessCode(code)) {
             throw new IllegalArgumentException(
-                    "business code must be 1 to 23 ASCII letters, digits, hyphens and underscores, was '" + code + "'");
+                    "business code must be 1 to 23 ASCII letters, digits, hyphens and underscores, was '"
+                            + LogText.excerpt(code) + "'");
         }
         return code;
     }
@@ -90,8 +92,8 @@ public final class TxnNames {
     private static String check(String field, String value, int max) {
         // Databases may cut long names silently. They may also ignore case, accents or trailing blanks in comparisons.
         if (value.isEmpty() || value.length() > max || !value.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
-            throw new IllegalArgumentException(
-                    field + " must be 1 to " + max + " printable ASCII characters without spaces, was '" + value + "'");
+            throw new IllegalArgumentException(field + " must be 1 to " + max
+                    + " printable ASCII characters without spaces, was '" + LogText.excerpt(value) + "'");
         }
         return value;
     }

@@ -8,6 +8,14 @@ import org.junit.jupiter.api.Test;
 
 class LogTextTest {
     @Test
+    void excerpt_hasAtMost100Characters_andNoPartOfAPassword() {
+        assertThat(LogText.excerpt("x".repeat(100))).isEqualTo("x".repeat(100));
+        assertThat(LogText.excerpt("x".repeat(5_000_000))).isEqualTo("x".repeat(97) + "...");
+        assertThat(LogText.excerpt("redis://app:" + "hush".repeat(50) + "@cache"))
+                .startsWith("redis://***@cache");
+    }
+
+    @Test
     void escape_keepsTextOnItsLine() {
         assertThat(LogText.escape("user\n12:00:00 ERROR forged")).isEqualTo("user\\n12:00:00 ERROR forged");
         assertThat(LogText.escape("\u001b[2J\r\u0085\u2028\u202egnp.exe"))

@@ -4,6 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.Setting;
 import io.coordkit.config.internal.StoreSetting;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
 import java.net.URI;
@@ -40,7 +41,8 @@ public final class MemoryLockProvider implements LockBackendProvider {
     public LockBackend open(URI uri, Settings settings) {
         String name = uri.getSchemeSpecificPart();
         if (!uri.isOpaque() || name.isBlank() || uri.getFragment() != null) {
-            throw new ConfigurationException("Memory URI must look like memory:NAME, was '" + uri + "'");
+            throw new ConfigurationException(
+                    "Memory URI must look like memory:NAME, was '" + LogText.excerpt(uri) + "'");
         }
         Path eraFile = StoreSetting.ERA_FILE
                 .find(settings)

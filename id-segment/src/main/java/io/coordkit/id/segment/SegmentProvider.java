@@ -14,6 +14,7 @@ import io.coordkit.id.internal.IdViews;
 import io.coordkit.id.internal.RangeCounter;
 import io.coordkit.internal.assembly.PartProvider;
 import io.coordkit.internal.concurrent.LazyStoreConnection;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.observe.CoordObserver;
 import java.time.DateTimeException;
 import java.time.LocalDate;
@@ -107,7 +108,8 @@ public final class SegmentProvider implements IdGeneratorProvider, IdViews.Provi
         try {
             return ZoneId.of(name);
         } catch (DateTimeException e) {
-            throw new IllegalArgumentException("zone must be a time zone such as Europe/Berlin, was '" + name + "'", e);
+            throw new IllegalArgumentException(
+                    "zone must be a time zone such as Europe/Berlin, was '" + LogText.excerpt(name) + "'", e);
         }
     }
 }

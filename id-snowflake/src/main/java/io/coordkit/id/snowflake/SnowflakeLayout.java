@@ -1,5 +1,6 @@
 package io.coordkit.id.snowflake;
 
+import io.coordkit.internal.logging.LogText;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.regex.Matcher;
@@ -91,7 +92,7 @@ public record SnowflakeLayout(Duration unit, int timeBits, int datacenterBits, i
         Matcher bits = FORM.matcher(text);
         if (!bits.matches()) {
             throw new IllegalArgumentException("layout must be default, twitter, seconds, javascript, or bits such as"
-                    + " 41/10/12, 41/5/5/12 or 28/22/13s, was '" + text + "'");
+                    + " 41/10/12, 41/5/5/12 or 28/22/13s, was '" + LogText.excerpt(text) + "'");
         }
         return new SnowflakeLayout(
                 bits.group(5).isEmpty() ? MILLI : SECOND,

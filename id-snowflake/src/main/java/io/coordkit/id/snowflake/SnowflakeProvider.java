@@ -12,6 +12,7 @@ import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.IdViews;
 import io.coordkit.internal.assembly.PartProvider;
 import io.coordkit.internal.concurrent.LazyStoreConnection;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.observe.CoordObserver;
 import java.time.Instant;
 import java.time.format.DateTimeParseException;
@@ -97,7 +98,7 @@ public final class SnowflakeProvider implements IdGeneratorProvider, IdViews.Pro
             return Instant.parse(epoch);
         } catch (DateTimeParseException e) {
             throw new IllegalArgumentException(
-                    "epoch must be an instant such as 2024-01-01T00:00:00Z, was '" + epoch + "'", e);
+                    "epoch must be an instant such as 2024-01-01T00:00:00Z, was '" + LogText.excerpt(epoch) + "'", e);
         }
     }
 

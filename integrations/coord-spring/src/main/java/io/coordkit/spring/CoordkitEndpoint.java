@@ -2,6 +2,7 @@ package io.coordkit.spring;
 
 import io.coordkit.CoordException;
 import io.coordkit.id.IdGenerator;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.LockClient;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TwoPhase;
@@ -108,7 +109,7 @@ public final class CoordkitEndpoint {
                     services().anyMatch(service -> service.admin().retry(name));
                 default ->
                     throw new IllegalArgumentException("action must be one of "
-                            + List.of("release-lock", "retry-transaction") + ", was '" + action + "'");
+                            + List.of("release-lock", "retry-transaction") + ", was '" + LogText.excerpt(action) + "'");
             };
             return Map.of("done", done);
         } catch (IllegalArgumentException e) { // over HTTP, the status is then 400

@@ -5,6 +5,7 @@ import io.coordkit.config.internal.SpringSetting;
 import io.coordkit.internal.assembly.PartKey;
 import io.coordkit.internal.assembly.PartSettings;
 import io.coordkit.internal.assembly.ServiceDescription;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.outbox.Destination;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.spring.internal.MockedBeans;
@@ -99,8 +100,8 @@ final class HttpRoute extends FilterRegistrationBean<Filter> implements SmartIni
     private String path() {
         String path = text(PATH, SpringSetting.HTTP_PATH.byDefault());
         if (!EXACT_PATH.matcher(path).matches()) {
-            throw new ConfigurationException(
-                    PATH + " must be a path such as /coordkit, without wildcards, but is '" + path + "'");
+            throw new ConfigurationException(PATH + " must be a path such as /coordkit, without wildcards, but is '"
+                    + LogText.excerpt(path) + "'");
         }
         return text("spring.mvc.servlet.path", "").replaceFirst("/$", "") + path;
     }

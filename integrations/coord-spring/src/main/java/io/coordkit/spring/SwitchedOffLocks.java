@@ -1,6 +1,7 @@
 package io.coordkit.spring;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.LockAdmin;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockGuarantees;
@@ -17,12 +18,12 @@ final class SwitchedOffLocks implements LockClient {
 
     @Override
     public Mutex mutex(String name) {
-        throw refusal("the lock '" + name + "'");
+        throw refusal("the lock '" + LogText.excerpt(name) + "'");
     }
 
     @Override
     public ReadWriteMutex readWrite(String name) {
-        throw refusal("the lock '" + name + "'");
+        throw refusal("the lock '" + LogText.excerpt(name) + "'");
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.coordkit.lock.etcd;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.etcd.internal.EtcdFailures;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.etcd.EtcdQueueEntry.Position;
 import io.coordkit.lock.etcd.EtcdQueueEntry.Predecessor;
 import io.coordkit.lock.spi.Answer;
@@ -68,7 +69,7 @@ final class EtcdRequest implements Candidacy {
     EtcdQueueEntry holder() {
         EtcdQueueEntry holder = entry.get();
         if (holder == null) {
-            throw new IllegalStateException("Lock '" + name + "' was never requested");
+            throw new IllegalStateException("Lock '" + LogText.excerpt(name) + "' was never requested");
         }
         return holder;
     }

@@ -1,6 +1,7 @@
 package io.coordkit.lock.redis;
 
 import io.coordkit.BackendUnreachableException;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.FenceMark;
 import io.coordkit.lock.Hold;
 import io.coordkit.redis.RedisAccess;
@@ -164,7 +165,7 @@ public final class RedisFence {
         if (key.isEmpty() || close >= 0) {
             throw new IllegalArgumentException(
                     "key must not be empty, and a closing brace in it must end a pair of braces with text between"
-                            + " them, was '" + key + "'");
+                            + " them, was '" + LogText.excerpt(key) + "'");
         }
         return "ckf:{" + key + "}";
     }

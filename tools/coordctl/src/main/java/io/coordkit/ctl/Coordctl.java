@@ -3,6 +3,7 @@ package io.coordkit.ctl;
 import io.coordkit.config.internal.DurationParser;
 import io.coordkit.ctl.job.LostVariables;
 import io.coordkit.internal.ModuleVersions;
+import io.coordkit.internal.logging.LogText;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;
 import java.io.OutputStream;
@@ -120,7 +121,7 @@ public final class Coordctl {
         return DurationParser.withUnit(text)
                 .filter(duration -> !duration.isNegative())
                 .orElseThrow(() -> new CommandLine.TypeConversionException(
-                        "'" + text + "' is no duration such as 500ms, 30s, 5m, 2h or 7d"));
+                        "'" + LogText.excerpt(text) + "' is no duration such as 500ms, 30s, 5m, 2h or 7d"));
     }
 
     /** Puts a command's own options before the common ones. */

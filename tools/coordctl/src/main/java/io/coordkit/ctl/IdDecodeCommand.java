@@ -4,6 +4,7 @@ import io.coordkit.config.Settings;
 import io.coordkit.config.internal.SnowflakeSetting;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.IdViews;
+import io.coordkit.internal.logging.LogText;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -55,7 +56,8 @@ final class IdDecodeCommand implements Subcommand {
     @Override
     public int run(CommandContext call) {
         if (prefix != null && !text.startsWith(prefix)) {
-            throw new IllegalArgumentException("id must begin with '" + prefix + "', was '" + text + "'");
+            throw new IllegalArgumentException(
+                    "id must begin with '" + prefix + "', was '" + LogText.excerpt(text) + "'");
         }
         String digits = text.substring(prefix == null ? text.lastIndexOf('_') + 1 : prefix.length());
         IdFormat written = format == null ? IdFormat.of(digits) : format;

@@ -1,6 +1,7 @@
 package io.coordkit.ctl;
 
 import io.coordkit.id.IdText;
+import io.coordkit.internal.logging.LogText;
 import java.util.Locale;
 
 /** The ways in which an id can be written. A check digit is recognised by the length. */
@@ -32,7 +33,7 @@ enum IdFormat {
     private static long number(String text) {
         if (!text.matches("[0-9]{1,19}") || Long.parseUnsignedLong(text) < 0) {
             throw new IllegalArgumentException(
-                    "id must be a number from 0 to " + Long.MAX_VALUE + ", was '" + text + "'");
+                    "id must be a number from 0 to " + Long.MAX_VALUE + ", was '" + LogText.excerpt(text) + "'");
         }
         return Long.parseLong(text);
     }

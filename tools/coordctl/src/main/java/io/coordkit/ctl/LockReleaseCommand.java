@@ -4,6 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
 import io.coordkit.console.internal.lock.LockSection;
 import io.coordkit.console.internal.section.ActionRequest;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.redis.internal.RedisFailure;
@@ -56,8 +57,9 @@ final class LockReleaseCommand implements Subcommand {
         } catch (CoordException e) {
             String refusal = refusal(e).orElseThrow(() -> e);
             throw new ConfigurationException(
-                    "The store has refused to release lock '" + SecretMasking.hide(lock.name) + "' for this reason: "
-                            + refusal + ". Use the primary server, and an account that may write",
+                    "The store has refused to release lock '" + LogText.excerpt(SecretMasking.hide(lock.name))
+                            + "' for this reason: " + refusal
+                            + ". Use the primary server, and an account that may write",
                     e);
         }
     }

@@ -6,6 +6,7 @@ import io.coordkit.config.internal.LockSetting;
 import io.coordkit.ctl.job.LockedJob;
 import io.coordkit.ctl.job.ProgramPath;
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.internal.sql.WrappedUrls;
 import io.coordkit.lock.Hold;
@@ -111,7 +112,8 @@ final class LockRunCommand implements Subcommand {
         }
         if (acquired.isEmpty()) {
             if (!skipIfBusy) {
-                call.message("Lock '" + SecretMasking.hide(name) + "' is busy, so the command was not run");
+                call.message(
+                        "Lock '" + LogText.excerpt(SecretMasking.hide(name)) + "' is busy, so the command was not run");
             }
             return skipIfBusy ? ExitCode.DONE : ExitCode.BUSY;
         }

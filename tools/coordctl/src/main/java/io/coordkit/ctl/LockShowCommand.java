@@ -1,6 +1,7 @@
 package io.coordkit.ctl;
 
 import io.coordkit.console.internal.lock.LockSection;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.SecretMasking;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -16,6 +17,9 @@ final class LockShowCommand implements Subcommand {
         LockSection locks = LockNameOptions.section(call);
         String asKind = lock.kind == null ? "" : " with the kind " + lock.kind.label();
         return call.printer()
-                .show(locks, lock.key(locks), "Lock '" + SecretMasking.hide(lock.name) + "' is not held" + asKind);
+                .show(
+                        locks,
+                        lock.key(locks),
+                        "Lock '" + LogText.excerpt(SecretMasking.hide(lock.name)) + "' is not held" + asKind);
     }
 }

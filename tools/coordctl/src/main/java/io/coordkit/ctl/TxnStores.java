@@ -4,6 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.console.internal.section.Section;
 import io.coordkit.console.internal.txn.TransactionSection;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.core.internal.detached.DetachedLogs;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.TxnOperatorView;
@@ -32,7 +33,7 @@ final class TxnStores {
 
     TransactionSection transactions(CommandContext call) {
         if (only != null && !PARTS.contains(only)) {
-            throw new IllegalArgumentException("--log must be tcc or two-phase, was '" + only + "'");
+            throw new IllegalArgumentException("--log must be tcc or two-phase, was '" + LogText.excerpt(only) + "'");
         }
         List<TxnOperatorView> operatorViews = only == null ? configured(call) : List.of(operatorView(call, only));
         if (operatorViews.isEmpty()) {

@@ -9,6 +9,7 @@ import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.assembly.PartProvider;
 import io.coordkit.internal.assembly.PartSettings;
 import io.coordkit.internal.assembly.ServiceDescription;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.jdbc.internal.source.DriverLogin;
@@ -146,7 +147,7 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
             return own;
         }
         throw new ConfigurationException(
-                PREFIX + ".databases." + name + ".jdbc-url is '" + url + "', but two-phase commit"
+                PREFIX + ".databases." + name + ".jdbc-url is '" + LogText.excerpt(url) + "', but two-phase commit"
                         + " needs an XADataSource, and this is a "
                         + client.get().getClass().getName());
     }

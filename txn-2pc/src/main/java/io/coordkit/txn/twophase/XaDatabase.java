@@ -1,6 +1,7 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.config.internal.TwoPhaseSetting;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.TwoPhaseTransaction;
 import io.coordkit.txn.spi.TxnNames;
 import java.time.Duration;
@@ -106,7 +107,8 @@ public record XaDatabase(
 
     static String requireSchema(String schema) {
         if (schema.isBlank()) {
-            throw new IllegalArgumentException("schema must be the name of a schema, was '" + schema + "'");
+            throw new IllegalArgumentException(
+                    "schema must be the name of a schema, was '" + LogText.excerpt(schema) + "'");
         }
         return schema;
     }

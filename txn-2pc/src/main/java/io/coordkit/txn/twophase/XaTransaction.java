@@ -1,6 +1,7 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.CoordException.Kind;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Remedy;
 import io.coordkit.txn.TwoPhaseTransaction;
 import io.coordkit.txn.TxnException;
@@ -81,8 +82,9 @@ public final class XaTransaction implements TwoPhaseTransaction {
     @Override
     public String enlist(String participant, byte[] payload) {
         if (databases.containsKey(participant)) {
-            throw new IllegalArgumentException("participant must be a remote participant, but '" + participant
-                    + "' is a database: write to it by connection(\"" + participant + "\")");
+            throw new IllegalArgumentException(
+                    "participant must be a remote participant, but '" + LogText.excerpt(participant)
+                            + "' is a database: write to it by connection(\"" + participant + "\")");
         }
         return inTurn(() -> {
             synchronized (begun) {
@@ -112,8 +114,8 @@ public final class XaTransaction implements TwoPhaseTransaction {
         String name = database(resource).name();
         var unusedIsNew = inTurn(() -> {
             if (find(name).filter(branch -> !branch.isReadOnly()).isPresent()) {
-                throw new IllegalStateException("Transaction '" + gid() + "' has already used database '" + resource
-                        + "': call readOnly(...) before its first connection");
+                throw new IllegalStateException("Transaction '" + gid() + "' has already used database '"
+                        + LogText.excerpt(resource) + "': call readOnly(...) before its first connection");
             }
             return readOnly.add(name);
         });
@@ -135,7 +137,7 @@ public final class XaTransaction implements TwoPhaseTransaction {
         OpenDatabase database = databases.get(resource);
         if (database == null) {
             throw new IllegalArgumentException(
-                    "This service has no database '" + resource + "' for two-phase commits, only "
+                    "This service has no database '" + LogText.excerpt(resource) + "' for two-phase commits, only "
                             + databases.keySet().stream().sorted().toList() + ". " + Remedy.addXaDatabase(resource));
         }
         return database;
@@ -144,8 +146,9 @@ public final class XaTransaction implements TwoPhaseTransaction {
     private XaBranch begin(String resource) {
         OpenDatabase database = database(resource);
         if (start.terms().isThreePhase()) {
-            throw new IllegalStateException("Transaction '" + gid() + "' is a three-phase commit, which databases do"
-                    + " not support: reach '" + resource + "' by a remote participant, or commit in two phases");
+            throw new IllegalStateException(
+                    "Transaction '" + gid() + "' is a three-phase commit, which databases do" + " not support: reach '"
+                            + LogText.excerpt(resource) + "' by a remote participant, or commit in two phases");
         }
         requireOpen();
         String number = Integer.toString(branches.next());

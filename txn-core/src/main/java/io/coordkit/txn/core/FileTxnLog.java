@@ -2,6 +2,7 @@ package io.coordkit.txn.core;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.core.internal.DecisionLimit;
@@ -95,7 +96,9 @@ public final class FileTxnLog implements TxnLog {
             return open(Path.of(uri));
         } catch (IllegalArgumentException | FileSystemNotFoundException e) {
             throw new ConfigurationException(
-                    "A transaction log in files needs a URI such as file:/var/lib/shop/txn, was '" + uri + "'", e);
+                    "A transaction log in files needs a URI such as file:/var/lib/shop/txn, was '"
+                            + LogText.excerpt(uri) + "'",
+                    e);
         }
     }
 

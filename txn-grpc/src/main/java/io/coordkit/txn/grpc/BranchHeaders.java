@@ -1,5 +1,6 @@
 package io.coordkit.txn.grpc;
 
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.TxnNames;
 import io.coordkit.txn.spi.TxnOrigin;
@@ -76,7 +77,8 @@ record BranchHeaders(String gid, String branch, int attempt, TxnOrigin origin) {
         try {
             return parse.apply(value);
         } catch (IllegalArgumentException e) {
-            throw new IllegalArgumentException("metadata " + key.name() + " is '" + value + "': " + e.getMessage(), e);
+            throw new IllegalArgumentException(
+                    "metadata " + key.name() + " is '" + LogText.excerpt(value) + "': " + e.getMessage(), e);
         }
     }
 

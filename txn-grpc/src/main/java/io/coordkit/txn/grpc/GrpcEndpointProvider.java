@@ -8,6 +8,7 @@ import io.coordkit.config.internal.TccSetting;
 import io.coordkit.config.internal.TlsKeys;
 import io.coordkit.internal.admission.CallLimit;
 import io.coordkit.internal.classpath.VersionConflict;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.tls.TlsFiles;
 import io.coordkit.txn.internal.TransportProvider;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -96,7 +97,8 @@ public final class GrpcEndpointProvider implements BranchEndpointProvider, Trans
         }
         boolean bare = uri.getRawPath() == null || uri.getRawPath().isEmpty();
         if (uri.getHost() == null || uri.getPort() < 1 || !bare) {
-            throw new ConfigurationException("Participant URI must be " + FORMS + ", was '" + uri + "'");
+            throw new ConfigurationException(
+                    "Participant URI must be " + FORMS + ", was '" + LogText.excerpt(uri) + "'");
         }
         return Grpc.newChannelBuilderForAddress(uri.getHost(), uri.getPort(), credentials(uri, settings))
                 .directExecutor()

@@ -80,7 +80,7 @@ final class ServerReplies {
     static StatusException unknown(String participant, Map<String, ?> served) {
         return RefusalStatuses.toStatus(new BranchReply.Refused(
                 BranchReply.Code.UNKNOWN_PARTICIPANT,
-                "no participant '" + participant + "' is served here, only "
+                "no participant '" + LogText.excerpt(participant) + "' is served here, only "
                         + served.keySet().stream().sorted().toList() + ". " + Remedy.SERVE_PARTICIPANT));
     }
 

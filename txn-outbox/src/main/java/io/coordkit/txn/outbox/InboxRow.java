@@ -75,9 +75,10 @@ final class InboxRow {
                                 + "': another transaction has used this id since this one began. Roll back and repeat",
                         "40001"));
         if (seen.times() > IN_DOUBT + 1 && !RUNNING.get().contains(name())) {
-            throw new IllegalStateException("Inbox '" + key.get(0) + "': the work for id '" + LogText.brief(id)
-                    + "' has committed in its middle, so it may be done in part. Complete it by hand,"
-                    + " and skip the message. Remove COMMIT and DDL from the work and its procedures");
+            throw new IllegalStateException(
+                    "Inbox '" + key.get(0) + "': the work for id '" + LogText.brief(LogText.excerpt(id))
+                            + "' has committed in its middle, so it may be done in part. Complete it by hand,"
+                            + " and skip the message. Remove COMMIT and DDL from the work and its procedures");
         }
         return seen.times() == first ? Optional.empty() : Optional.of(seen);
     }

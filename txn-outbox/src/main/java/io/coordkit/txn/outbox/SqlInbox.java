@@ -92,7 +92,8 @@ record SqlInbox(String receiver, OutboxTables tables, OutboxTransactions transac
     }
 
     private <T> T read(byte @Nullable [] result, String id, Codec<T> codec) {
-        String what = "Inbox '" + receiver + "': id '" + LogText.brief(id) + "' has taken effect, but ";
+        String what =
+                "Inbox '" + receiver + "': id '" + LogText.brief(LogText.excerpt(id)) + "' has taken effect, but ";
         if (result == null) {
             throw new IllegalStateException(what + "without a result. Use another receiver for calls with results");
         }

@@ -245,8 +245,8 @@ final class SqlOutboxAdmin implements OutboxAdmin, AttentionCause.Source, Stored
     private static Matcher position(Pattern form, String after) {
         Matcher position = form.matcher(after);
         if (!position.matches()) {
-            throw new IllegalArgumentException(
-                    "after must be empty or the position of an entry of this list, was '" + LogText.brief(after) + "'");
+            throw new IllegalArgumentException("after must be empty or the position of an entry of this list, was '"
+                    + LogText.brief(LogText.excerpt(after)) + "'");
         }
         return position;
     }

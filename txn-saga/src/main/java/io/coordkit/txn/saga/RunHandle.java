@@ -132,8 +132,8 @@ record RunHandle(
             SagaRow seen = read();
             int index = seen.start.steps().indexOf(step);
             if (index < 0 || !seen.start.steps().get(index).waits()) {
-                throw new IllegalArgumentException(
-                        seen + " has no sleep and no signal with the name '" + LogText.brief(step) + "'");
+                throw new IllegalArgumentException(seen + " has no sleep and no signal with the name '"
+                        + LogText.brief(LogText.excerpt(step)) + "'");
             }
             if (!seen.isGoingForward() || seen.needsAttention() || seen.stepNo > index || System.nanoTime() - end > 0) {
                 throw new IllegalStateException(seen + " does not wait at step '" + step + "'"

@@ -86,8 +86,8 @@ final class SqlSagaAdmin implements SagaAdmin, AttentionCause.Source, MissingDef
         if (!query.after().isEmpty()) {
             Matcher after = NEXT.matcher(query.after());
             if (!after.matches()) {
-                throw new IllegalArgumentException(
-                        "'" + LogText.brief(query.after()) + "' is not the beginning of a page of sagas");
+                throw new IllegalArgumentException("'" + LogText.brief(LogText.excerpt(query.after()))
+                        + "' is not the beginning of a page of sagas");
             }
             long started = Long.parseLong(after.group(1));
             which.append(" AND started_ms >= ? AND (started_ms > ? OR id > ?)");

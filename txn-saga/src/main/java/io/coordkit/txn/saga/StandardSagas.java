@@ -85,7 +85,8 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     @Override
     public <I> SagaRun startInTransaction(Saga<I> definition, String id, I input) {
         try {
-            Connection current = engine.currentTransaction("Saga '" + LogText.brief(id) + "' cannot start", "start");
+            Connection current = engine.currentTransaction(
+                    "Saga '" + LogText.brief(LogText.excerpt(id)) + "' cannot start", "start");
             SagaRun run = startIn(current, definition, id, input);
             engine.transactions.afterCommit(current, engine.dispatcher::wake);
             return run;

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.internal.OpenBranch;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.spi.BranchCall;
@@ -21,7 +22,8 @@ record BranchKey(String gid, String branch) {
     static BranchKey parse(String id) {
         int slash = id.lastIndexOf('/');
         if (slash < 0) {
-            throw new IllegalArgumentException("id must be a gid and a branch, such as order-17/1, was '" + id + "'");
+            throw new IllegalArgumentException(
+                    "id must be a gid and a branch, such as order-17/1, was '" + LogText.excerpt(id) + "'");
         }
         String branch = id.substring(slash + 1).replace("%2F", "/").replace("%25", "%");
         return new BranchKey(TxnNames.gid(id.substring(0, slash)), TxnNames.branch(branch));

@@ -4,6 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.PercentEncoding;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.Credentials;
+import io.coordkit.internal.logging.LogText;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Arrays;
@@ -49,8 +50,8 @@ public final class EtcdAddress {
         }
         String path = parts.group("path");
         if (path != null && !path.equals("/")) {
-            throw new ConfigurationException(
-                    FORM + ", was followed by '" + path + "'. For a prefix of all keys, use the setting key-prefix");
+            throw new ConfigurationException(FORM + ", was followed by '" + LogText.excerpt(path)
+                    + "'. For a prefix of all keys, use the setting key-prefix");
         }
         boolean tls = parts.group("scheme").equals("etcds");
         List<URI> endpoints = Arrays.stream(parts.group("members").split(",", -1))

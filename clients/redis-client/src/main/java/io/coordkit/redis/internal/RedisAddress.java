@@ -5,6 +5,7 @@ import io.coordkit.config.PercentEncoding;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.Credentials;
 import io.coordkit.config.internal.StoreSetting;
+import io.coordkit.internal.logging.LogText;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
@@ -90,8 +91,8 @@ public record RedisAddress(
     public static RedisAddress of(URI uri) {
         String scheme = uri.getScheme() == null ? null : uri.getScheme().toLowerCase(Locale.ROOT);
         if (scheme == null || !SCHEMES.contains(scheme)) {
-            throw Topology.STANDALONE.refuse(
-                    "or have one of the schemes " + SCHEMES.stream().sorted().toList() + ", was '" + scheme + "'");
+            throw Topology.STANDALONE.refuse("or have one of the schemes "
+                    + SCHEMES.stream().sorted().toList() + ", was '" + LogText.excerpt(scheme) + "'");
         }
         Topology topology = scheme.endsWith("+sentinel")
                 ? Topology.SENTINEL

@@ -7,6 +7,7 @@ import io.coordkit.config.internal.Setting;
 import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.internal.classpath.ServiceFiles;
 import io.coordkit.internal.classpath.VersionConflict;
+import io.coordkit.internal.logging.LogText;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -80,7 +81,7 @@ public final class RedisClients {
                         key + " must be one of the Redis client libraries on the class path, "
                                 + available.stream()
                                         .map(RedisClientProvider::name)
-                                        .toList() + ", was '" + wanted.get() + "'"));
+                                        .toList() + ", was '" + LogText.excerpt(wanted.get()) + "'"));
     }
 
     /**

@@ -5,6 +5,7 @@ import io.coordkit.config.PercentEncoding;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.Credentials;
 import io.coordkit.config.internal.KeyPrefix;
+import io.coordkit.internal.logging.LogText;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Objects;
@@ -45,8 +46,8 @@ public final class ZooKeeperAddress {
                     FORM + (mayShowPassword ? "" : ", was scheme '" + scheme + "' and servers '" + servers + "'"));
         }
         if (path.contains("//")) {
-            throw new ConfigurationException(
-                    "ZooKeeper URI has an empty element in its path" + (mayShowPassword ? "" : " '" + path + "'"));
+            throw new ConfigurationException("ZooKeeper URI has an empty element in its path"
+                    + (mayShowPassword ? "" : " '" + LogText.excerpt(path) + "'"));
         }
     }
 

@@ -21,18 +21,19 @@ public final class LockArguments {
                     .encode(CharBuffer.wrap(name))
                     .remaining();
         } catch (CharacterCodingException e) {
-            throw new IllegalArgumentException("lock name has an unpaired surrogate: '" + name + "'", e);
+            throw new IllegalArgumentException(
+                    "lock name has an unpaired surrogate: '" + LogText.excerpt(name) + "'", e);
         }
         if (bytes == 0 || bytes > MAX_BYTES) {
-            throw new IllegalArgumentException(
-                    "lock name must have 1 to " + MAX_BYTES + " bytes of UTF-8, '" + name + "' has " + bytes);
+            throw new IllegalArgumentException("lock name must have 1 to " + MAX_BYTES + " bytes of UTF-8, '"
+                    + LogText.excerpt(name) + "' has " + bytes);
         }
         return name;
     }
 
-    /** Returns the name for use in a log line. Control characters, such as line ends, are escaped. */
+    /** Returns an excerpt of the name for a log line. Control characters, such as line ends, are escaped. */
     public static String printable(String name) {
-        return LogText.escape(name);
+        return LogText.escape(LogText.excerpt(name));
     }
 
     public static Duration checkWait(Duration wait) {

@@ -1,5 +1,6 @@
 package io.coordkit.lock.internal.engine;
 
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockLostException;
 import io.coordkit.lock.LockUnreachableException;
@@ -184,7 +185,7 @@ final class LockHold implements Hold, AwaitedRelease {
 
     private void requireOpen() {
         if (isClosed()) {
-            throw new IllegalStateException("Hold of lock '" + name() + "' is closed");
+            throw new IllegalStateException("Hold of lock '" + LogText.excerpt(name()) + "' is closed");
         }
     }
 

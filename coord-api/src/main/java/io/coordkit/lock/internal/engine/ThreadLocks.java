@@ -1,5 +1,6 @@
 package io.coordkit.lock.internal.engine;
 
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.LockClient;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -62,7 +63,7 @@ final class ThreadLocks {
                                 + " lock until the lock client is closed, or the lock is released by force. Unless that"
                                 + " is intended, call unlock() in a finally block",
                         LockArguments.printable(owner.lock().name()),
-                        LockArguments.printable(owner.thread().toString()));
+                        LogText.escape(owner.thread().toString()));
             }
         }
     }

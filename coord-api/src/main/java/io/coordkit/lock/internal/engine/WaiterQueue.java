@@ -1,6 +1,7 @@
 package io.coordkit.lock.internal.engine;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.lock.Mutex;
 import io.coordkit.observe.CoordEvent.LockNotAcquired;
@@ -112,8 +113,8 @@ final class WaiterQueue {
 
     /** Tells a waiter that the client is closed. */
     void refuseClosed(Waiter waiter) {
-        effects.add(to -> waiter.failed(
-                new IllegalStateException("Lock client was closed while waiting for '" + lockName + "'")));
+        effects.add(to -> waiter.failed(new IllegalStateException(
+                "Lock client was closed while waiting for '" + LogText.excerpt(lockName) + "'")));
         observe(waiter, "closed");
     }
 

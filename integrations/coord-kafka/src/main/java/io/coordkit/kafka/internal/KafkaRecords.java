@@ -26,7 +26,7 @@ public final class KafkaRecords {
     public static MessageToRecord toTopic(String topic) {
         if (!topic.matches("(?!\\.\\.?$)[\\w.-]{1,249}")) {
             throw new ConfigurationException("The name of a Kafka topic must be 1 to 249 ASCII letters, digits, dots,"
-                    + " hyphens or underscores, was '" + LogText.brief(topic) + "'");
+                    + " hyphens or underscores, was '" + LogText.brief(LogText.excerpt(topic)) + "'");
         }
         return message -> new ProducerRecord<>(topic, message.key().orElse(null), message.bytes());
     }

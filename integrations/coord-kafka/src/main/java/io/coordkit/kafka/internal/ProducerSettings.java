@@ -95,7 +95,7 @@ final class ProducerSettings {
         }
         String acks = text(ACKS_CONFIG); // by default 1 before Kafka 3.0
         if (!acks.equalsIgnoreCase("all") && !acks.equals("-1")) {
-            throw new ConfigurationException(subject + "acks=" + LogText.brief(acks)
+            throw new ConfigurationException(subject + "acks=" + LogText.brief(LogText.excerpt(acks))
                     + ", so Kafka could lose a message after the outbox has deleted it. Set acks=all");
         }
         if (values.get(TRANSACTIONAL_ID_CONFIG) != null) {

@@ -1,5 +1,6 @@
 package io.coordkit.ctl.job;
 
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockLostException;
@@ -130,7 +131,8 @@ public final class LockedJob {
     private String loss() {
         try {
             hold.check();
-            return "Lock '" + SecretMasking.hide(hold.name()) + "' expires soon, because the store does not renew it";
+            return "Lock '" + LogText.excerpt(SecretMasking.hide(hold.name()))
+                    + "' expires soon, because the store does not renew it";
         } catch (LockLostException e) {
             return String.valueOf(e.getMessage());
         }

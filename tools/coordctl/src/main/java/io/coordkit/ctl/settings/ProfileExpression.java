@@ -1,6 +1,7 @@
 package io.coordkit.ctl.settings;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.logging.LogText;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
@@ -59,8 +60,8 @@ final class ProfileExpression {
 
     private void require(boolean isValid) {
         if (!isValid) {
-            throw new ConfigurationException(
-                    "spring.config.activate.on-profile must be like 'prod & !(eu | us)', was '" + text + "'");
+            throw new ConfigurationException("spring.config.activate.on-profile must be like 'prod & !(eu | us)', was '"
+                    + LogText.excerpt(text) + "'");
         }
     }
 }

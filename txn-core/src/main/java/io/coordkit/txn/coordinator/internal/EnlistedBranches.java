@@ -1,5 +1,6 @@
 package io.coordkit.txn.coordinator.internal;
 
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Remedy;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.internal.PayloadSize;
@@ -45,8 +46,9 @@ public final class EnlistedBranches {
      */
     public String enlist(String participant, byte[] payload) {
         if (!participants.contains(participant)) {
-            throw new IllegalArgumentException("This service has no participant '" + participant + "', only "
-                    + participants.stream().sorted().toList() + ". " + Remedy.addParticipant(part, participant));
+            throw new IllegalArgumentException("This service has no participant '" + LogText.excerpt(participant)
+                    + "', only " + participants.stream().sorted().toList() + ". "
+                    + Remedy.addParticipant(part, participant));
         }
         String id = Integer.toString(next());
         add(new TxnBranch(id, participant, PayloadSize.request(participant, payload)));

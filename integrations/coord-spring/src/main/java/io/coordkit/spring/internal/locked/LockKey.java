@@ -41,9 +41,10 @@ record LockKey(String name, Mode mode) {
             return enclosing.find(new LockKey(name, Mode.WRITE));
         }
         if (enclosing.find(new LockKey(name, Mode.READ)) != null) {
-            throw new IllegalMonitorStateException("Lock '" + LogText.escape(name) + "': the caller has the read lock,"
-                    + " so a method with mode = WRITE would wait for its own caller. Take the write lock first: put"
-                    + " @Locked with mode = WRITE on the outer method, or on the one that begins the transaction");
+            throw new IllegalMonitorStateException(
+                    "Lock '" + LogText.escape(LogText.excerpt(name)) + "': the caller has the read lock,"
+                            + " so a method with mode = WRITE would wait for its own caller. Take the write lock first: put"
+                            + " @Locked with mode = WRITE on the outer method, or on the one that begins the transaction");
         }
         return null;
     }

@@ -111,7 +111,7 @@ final class LockedCall {
     boolean isSkippedAfter(Throwable failure) {
         boolean skipped = method.skips() && failure instanceof LockTimeoutException;
         if (skipped) {
-            log.debug("Lock '{}' is busy, so {} is skipped", LogText.escape(name()), method.method());
+            log.debug("Lock '{}' is busy, so {} is skipped", LogText.escape(LogText.excerpt(name())), method.method());
         }
         return skipped;
     }

@@ -1,6 +1,7 @@
 package io.coordkit.spring.internal.locked;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.LockTimeoutException;
@@ -148,9 +149,9 @@ final class LockedMethod {
                 return Optional.of(time);
             }
         } catch (IllegalArgumentException e) {
-            throw refused(attribute + " must be a duration such as 5s, was '" + value + "'");
+            throw refused(attribute + " must be a duration such as 5s, was '" + LogText.excerpt(value) + "'");
         }
-        throw refused(attribute + " must not be negative, was '" + value + "'");
+        throw refused(attribute + " must not be negative, was '" + LogText.excerpt(value) + "'");
     }
 
     Method method() {

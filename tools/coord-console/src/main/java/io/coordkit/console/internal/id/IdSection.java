@@ -9,6 +9,7 @@ import io.coordkit.console.internal.section.SectionPage;
 import io.coordkit.console.internal.section.SectionQuery;
 import io.coordkit.console.internal.section.SectionRow;
 import io.coordkit.id.internal.IdView;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Runbook;
 import io.coordkit.lock.internal.LockPages;
 import java.util.ArrayList;
@@ -75,6 +76,6 @@ record IdSection(
 
     @Override
     public ActionResult act(ActionRequest order) {
-        throw new IllegalArgumentException(title + " have no action '" + order.action() + "'");
+        throw new IllegalArgumentException(title + " have no action '" + LogText.excerpt(order.action()) + "'");
     }
 }

@@ -1,6 +1,7 @@
 package io.coordkit.console.internal.lock;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.LockAdmin;
 import io.coordkit.lock.LockStatus;
 import java.util.EnumMap;
@@ -29,7 +30,8 @@ public enum LockKind {
                 return kind;
             }
         }
-        throw new IllegalArgumentException("The kind of a lock must be mutex, write or read, was '" + label + "'");
+        throw new IllegalArgumentException(
+                "The kind of a lock must be mutex, write or read, was '" + LogText.excerpt(label) + "'");
     }
 
     /** Returns the tools for each kind of lock that the store has. */

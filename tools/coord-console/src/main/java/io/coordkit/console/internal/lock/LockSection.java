@@ -143,11 +143,11 @@ public final class LockSection implements Section, AutoCloseable {
     public ActionResult act(ActionRequest order) throws InterruptedException {
         boolean isImmediate = order.action().equals(RELEASE_NOW);
         if (!isImmediate && !order.action().equals(RELEASE)) {
-            throw new IllegalArgumentException("Locks have no action '" + order.action() + "'");
+            throw new IllegalArgumentException("Locks have no action '" + LogText.excerpt(order.action()) + "'");
         }
         String note = note(order);
         Key key = Key.parse(order.key());
-        String subject = "Lock '" + SecretMasking.hide(key.name()) + "' ";
+        String subject = "Lock '" + LogText.excerpt(SecretMasking.hide(key.name())) + "' ";
         HeldLock lock = find(key).orElse(null);
         if (lock == null) {
             return new ActionResult(ActionResult.Kind.NOT_FOUND, subject + "is not held");

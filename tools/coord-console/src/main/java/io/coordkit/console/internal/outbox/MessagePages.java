@@ -2,6 +2,7 @@ package io.coordkit.console.internal.outbox;
 
 import io.coordkit.console.internal.section.SectionPage;
 import io.coordkit.console.internal.section.SectionQuery;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.outbox.OutboxAdmin;
 import io.coordkit.outbox.OutboxAdmin.Entry;
 import io.coordkit.outbox.OutboxAdmin.Skipped;
@@ -70,7 +71,8 @@ final class MessagePages {
         if (cursor.length == 2) {
             read.addAll(read(cursor[0], cursor[1], query.limit()));
         } else if (!query.after().isEmpty()) {
-            throw new IllegalArgumentException("'" + query.after() + "' is not the beginning of a page");
+            throw new IllegalArgumentException(
+                    "'" + LogText.excerpt(query.after()) + "' is not the beginning of a page");
         }
         // Only the end of a destination needs the names of the others, for which the database reads all messages.
         for (String destination : read.size() < query.limit() ? destinations() : List.<String>of()) {

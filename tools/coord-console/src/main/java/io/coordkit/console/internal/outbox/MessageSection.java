@@ -127,7 +127,7 @@ public final class MessageSection implements Section, StoredValues {
     @Override
     public ActionResult act(ActionRequest order) throws InterruptedException {
         if (!List.of(RETRY, SKIP).contains(order.action())) {
-            throw new IllegalArgumentException("Messages have no action '" + order.action() + "'");
+            throw new IllegalArgumentException("Messages have no action '" + LogText.excerpt(order.action()) + "'");
         }
         long start = System.nanoTime();
         Optional<ActionResult> result = tryAction(order);

@@ -11,6 +11,7 @@ import io.coordkit.console.internal.section.SectionQuery;
 import io.coordkit.console.internal.section.SectionRow;
 import io.coordkit.console.internal.section.SettleActions;
 import io.coordkit.console.internal.section.SummarySection;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.SagaDetails;
@@ -322,7 +323,7 @@ public final class SagaSection implements Section, StoredValues {
                 saga.abortCause().isEmpty()
                         ? "cannot be cancelled, because a step that cannot be undone has begun"
                         : "has already aborted";
-            default -> throw new IllegalArgumentException("Sagas have no action '" + action + "'");
+            default -> throw new IllegalArgumentException("Sagas have no action '" + LogText.excerpt(action) + "'");
         };
     }
 

@@ -1,5 +1,6 @@
 package io.coordkit.console.internal.section;
 
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.internal.AttentionCause;
 import java.time.Duration;
 import java.time.format.DateTimeParseException;
@@ -47,7 +48,7 @@ public record SectionQuery(Map<String, String> filters, String after, int limit)
         String value = filter(name).orElse("");
         if (!value.isEmpty() && !choices.contains(value)) {
             throw new IllegalArgumentException(
-                    name + " must be one of " + String.join(", ", choices) + ", was '" + value + "'");
+                    name + " must be one of " + String.join(", ", choices) + ", was '" + LogText.excerpt(value) + "'");
         }
         return value;
     }
@@ -65,7 +66,8 @@ public record SectionQuery(Map<String, String> filters, String after, int limit)
             }
             return age;
         } catch (DateTimeParseException e) {
-            throw new IllegalArgumentException("older-than must be a duration such as PT5M, was '" + text + "'", e);
+            throw new IllegalArgumentException(
+                    "older-than must be a duration such as PT5M, was '" + LogText.excerpt(text) + "'", e);
         }
     }
 }

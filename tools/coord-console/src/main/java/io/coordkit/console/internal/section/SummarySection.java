@@ -1,5 +1,6 @@
 package io.coordkit.console.internal.section;
 
+import io.coordkit.internal.logging.LogText;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -39,6 +40,7 @@ public record SummarySection(String name, String title, List<String> columns, Su
 
     @Override
     public ActionResult act(ActionRequest order) {
-        throw new IllegalArgumentException("The section '" + name + "' has no action '" + order.action() + "'");
+        throw new IllegalArgumentException(
+                "The section '" + name + "' has no action '" + LogText.excerpt(order.action()) + "'");
     }
 }

@@ -11,6 +11,7 @@ import io.coordkit.console.internal.section.SectionPage;
 import io.coordkit.console.internal.section.SectionQuery;
 import io.coordkit.console.internal.section.SectionRow;
 import io.coordkit.console.internal.section.SettleActions;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.BranchDetails;
@@ -234,7 +235,8 @@ public final class BranchSection implements Section, StoredValues {
                 order.result()
                         .map(result -> admin.settle(id, revision, result.toByteArray(), who, why))
                         .orElseGet(() -> admin.settle(id, revision, true, who, why));
-            default -> throw new IllegalArgumentException("Branches have no action '" + order.action() + "'");
+            default ->
+                throw new IllegalArgumentException("Branches have no action '" + LogText.excerpt(order.action()) + "'");
         };
     }
 }

@@ -11,6 +11,7 @@ import io.coordkit.console.internal.section.SectionPage;
 import io.coordkit.console.internal.section.SectionQuery;
 import io.coordkit.console.internal.section.SectionRow;
 import io.coordkit.console.internal.section.Timeline;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Runbook;
 import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.internal.TxnCommands;
@@ -250,6 +251,7 @@ public final class PreparedSection implements Section {
 
     @Override
     public ActionResult act(ActionRequest order) {
-        throw new IllegalArgumentException("Prepared branches have no action '" + order.action() + "'");
+        throw new IllegalArgumentException(
+                "Prepared branches have no action '" + LogText.excerpt(order.action()) + "'");
     }
 }

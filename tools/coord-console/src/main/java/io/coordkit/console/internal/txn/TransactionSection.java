@@ -9,6 +9,7 @@ import io.coordkit.console.internal.section.Section;
 import io.coordkit.console.internal.section.SectionPage;
 import io.coordkit.console.internal.section.SectionQuery;
 import io.coordkit.console.internal.section.SectionRow;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TwoPhase;
@@ -180,7 +181,9 @@ public final class TransactionSection implements Section, StoredValues {
             case RETRY -> retry(List.of(order)).get(0);
             case FORCE_COMMIT -> actions.force(order, true);
             case FORCE_ABORT -> actions.force(order, false);
-            default -> throw new IllegalArgumentException("Transactions have no action '" + order.action() + "'");
+            default ->
+                throw new IllegalArgumentException(
+                        "Transactions have no action '" + LogText.excerpt(order.action()) + "'");
         };
     }
 

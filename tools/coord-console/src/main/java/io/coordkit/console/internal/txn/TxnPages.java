@@ -8,6 +8,7 @@ import static io.coordkit.txn.TxnState.COMMITTING;
 import io.coordkit.console.internal.section.SectionPage;
 import io.coordkit.console.internal.section.SectionQuery;
 import io.coordkit.console.internal.section.SectionRow;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.LogPosition;
@@ -63,7 +64,7 @@ final class TxnPages {
             case "aborted" -> List.of(List.of(ABORTED));
             default ->
                 throw new IllegalArgumentException(
-                        "state must be one of " + String.join(", ", STATES) + ", was '" + state + "'");
+                        "state must be one of " + String.join(", ", STATES) + ", was '" + LogText.excerpt(state) + "'");
         };
     }
 
@@ -92,7 +93,8 @@ final class TxnPages {
     SectionPage next() {
         Matcher cursor = CURSOR.matcher(query.after().isEmpty() ? "0" : query.after());
         if (!cursor.matches()) {
-            throw new IllegalArgumentException("'" + query.after() + "' is not the beginning of a page");
+            throw new IllegalArgumentException(
+                    "'" + LogText.excerpt(query.after()) + "' is not the beginning of a page");
         }
         LogPosition after = cursor.group(2) == null
                 ? LogPosition.START

@@ -61,8 +61,8 @@ final class ActionHandler {
         Section.Action action = section.actions().stream()
                 .filter(each -> each.name().equals(name))
                 .findFirst()
-                .orElseThrow(() ->
-                        new RefusedRequestException(400, "This section has no action '" + LogText.brief(name) + "'"));
+                .orElseThrow(() -> new RefusedRequestException(
+                        400, "This section has no action '" + LogText.brief(LogText.excerpt(name)) + "'"));
         String reason = required(body, "reason", LONGEST_REASON);
         String operator = known != null ? known : required(body, "operator", LONGEST_NAME) + " (unverified)";
         int most = action.isSafe() ? MOST_ITEMS : 1;

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase.internal.database;
 
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.internal.CoordinatorId;
 import java.nio.charset.StandardCharsets;
@@ -42,7 +43,8 @@ public record BranchXid(String gid, BranchId id, String home, CoordinatorId coor
         BranchId id = BranchId.of(number, deadline, connection, serial);
         CoordinatorId known = CoordinatorId.parse(coordinator)
                 .orElseThrow(() -> new IllegalArgumentException(
-                        "coordinator must be a name, a slash and the number of its start, was '" + coordinator + "'"));
+                        "coordinator must be a name, a slash and the number of its start, was '"
+                                + LogText.excerpt(coordinator) + "'"));
         return new BranchXid(gid, id, home, known).fitting();
     }
 

@@ -4,6 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.config.internal.TccSetting;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.jdbc.internal.source.DriverLogin;
 import io.coordkit.sql.JdbcUrl;
 import io.coordkit.txn.core.internal.files.DetachedFileLog;
@@ -33,7 +34,7 @@ public final class DetachedLogs {
             return new DetachedFileLog(Path.of(URI.create(uri)));
         } catch (IllegalArgumentException | FileSystemNotFoundException e) {
             throw new ConfigurationException(key + " must be a JDBC URL or a URI such as file:/var/lib/shop/txn, was '"
-                    + JdbcUrl.place(uri) + "'");
+                    + LogText.excerpt(JdbcUrl.place(uri)) + "'");
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.coordkit.txn.core.internal.participant;
 
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockException;
@@ -34,7 +35,7 @@ public record TryLockOptions(LockClient client, Duration maxWait, Function<Branc
     /** Returns one of the locks that are held around a step. {@code holds} is null if there are none. */
     public static Hold hold(BranchCall call, @Nullable MultiHold holds, String name) {
         if (holds == null) {
-            throw new IllegalStateException(call + " does not hold lock '" + name
+            throw new IllegalStateException(call + " does not hold lock '" + LogText.excerpt(name)
                     + "'. Only a try holds locks, and only those that locking(...) names");
         }
         return holds.hold(name);
