@@ -45,7 +45,8 @@ final class UnfinishedWork {
             }
             if (Duration.ofNanos(System.nanoTime() - start).compareTo(limit) >= 0) {
                 throw new TxnException(
-                        "Not idle after " + limit + ". Still open:\n- " + String.join("\n- ", open), null);
+                        "Not idle after " + LogText.duration(limit) + ". Still open:\n- " + String.join("\n- ", open),
+                        null);
             }
             empty = 0;
             TimeUnit.NANOSECONDS.sleep(PAUSE.toNanos());

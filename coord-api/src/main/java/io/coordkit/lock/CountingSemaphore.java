@@ -1,5 +1,6 @@
 package io.coordkit.lock;
 
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.internal.engine.CombinedWait;
 import io.coordkit.lock.internal.engine.LockArguments;
 import java.time.Duration;
@@ -123,7 +124,9 @@ public final class CountingSemaphore {
     public Permit acquire(Duration wait) throws InterruptedException {
         return tryAcquire(wait)
                 .orElseThrow(() -> new LockTimeoutException(
-                        name, "none of its " + slots.size() + " permits became free within " + wait, null));
+                        name,
+                        "none of its " + slots.size() + " permits became free within " + LogText.duration(wait),
+                        null));
     }
 
     /**

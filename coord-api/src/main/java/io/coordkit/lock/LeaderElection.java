@@ -2,6 +2,7 @@ package io.coordkit.lock;
 
 import io.coordkit.internal.concurrent.Backoff;
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Runbook;
 import io.coordkit.lock.internal.engine.LockArguments;
 import java.time.Duration;
@@ -164,7 +165,7 @@ public final class LeaderElection implements AutoCloseable {
                         "Election '{}': the leader's code was interrupted {} ago and still runs. This candidate stays"
                                 + " the leader until that code returns",
                         label(),
-                        CLOSE_WAIT);
+                        LogText.duration(CLOSE_WAIT));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -243,7 +243,9 @@ public final class LockAdmin {
             return stage.toCompletableFuture().get(ANSWER_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS);
         } catch (TimeoutException e) {
             throw failure.apply(
-                    "Lock store " + backendName + " did not answer an admin request within " + ANSWER_TIMEOUT, e);
+                    "Lock store " + backendName + " did not answer an admin request within "
+                            + LogText.duration(ANSWER_TIMEOUT),
+                    e);
         } catch (ExecutionException e) {
             throw failure.apply(
                     "Lock store " + backendName + " could not carry out an admin request: "

@@ -1,5 +1,6 @@
 package io.coordkit.lock;
 
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.internal.engine.CombinedWait;
 import io.coordkit.lock.internal.engine.JdkMultiLock;
 import io.coordkit.lock.internal.engine.LockArguments;
@@ -89,7 +90,9 @@ public final class MultiLock {
     public MultiHold acquire(Duration wait) throws InterruptedException {
         return tryAcquire(wait)
                 .orElseThrow(() -> new LockTimeoutException(
-                        String.join(", ", names()), "these locks could not all be acquired within " + wait, null));
+                        String.join(", ", names()),
+                        "these locks could not all be acquired within " + LogText.duration(wait),
+                        null));
     }
 
     /**

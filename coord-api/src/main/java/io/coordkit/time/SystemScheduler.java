@@ -1,6 +1,7 @@
 package io.coordkit.time;
 
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Runbook;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
@@ -41,7 +42,7 @@ public final class SystemScheduler implements Scheduler {
                     executor.schedule(() -> runLogged(task), Math.max(0, delay.toNanos()), TimeUnit.NANOSECONDS);
             return () -> future.cancel(false);
         } catch (RejectedExecutionException closed) {
-            log.debug("The scheduler is closed; a task that was due in {} will not run", delay);
+            log.debug("The scheduler is closed; a task that was due in {} will not run", LogText.duration(delay));
             return () -> {};
         }
     }

@@ -1,5 +1,6 @@
 package io.coordkit.internal.concurrent;
 
+import io.coordkit.internal.logging.LogText;
 import java.time.Duration;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
@@ -61,7 +62,8 @@ public final class CallTimeouts {
                 oldest = calls.peek()) {
             // An exception costs more than the rest of this method, so it is only created for a call without an answer.
             if (calls.remove(oldest) && !oldest.answer().isDone()) {
-                oldest.answer().completeExceptionally(new TimeoutException("no answer within " + limit));
+                oldest.answer()
+                        .completeExceptionally(new TimeoutException("no answer within " + LogText.duration(limit)));
             }
         }
     }

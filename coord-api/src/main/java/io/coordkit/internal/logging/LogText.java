@@ -2,6 +2,9 @@ package io.coordkit.internal.logging;
 
 import java.io.PrintWriter;
 import java.io.Writer;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.time.Duration;
 import java.util.regex.Pattern;
 
 /**
@@ -92,6 +95,25 @@ public final class LogText {
         }
         String hidden = SecretMasking.hide(input.substring(0, Math.min(input.length(), SEARCHED_FOR_SECRETS)));
         return hidden.substring(0, Math.min(hidden.length(), EXCERPT - 3)) + "...";
+    }
+
+    /**
+     * Returns a text such as {@code 250 ms}, {@code 20.276 s} or {@code 5 min}. Rejections of a duration keep ISO-8601,
+     * because the contracts of {@code coord-testkit} look for the rejected value in that form.
+     */
+    public static String duration(Duration time) {
+        long seconds = time.getSeconds();
+        if (seconds == 0 && time.getNano() > 0) {
+            return decimal(BigDecimal.valueOf(time.getNano(), 6).round(new MathContext(3))) + " ms";
+        }
+        if (seconds != 0 && seconds % 60 == 0 && time.getNano() == 0) {
+            return seconds % 3_600 == 0 ? time.toHours() + " h" : time.toMinutes() + " min";
+        }
+        return decimal(BigDecimal.valueOf(seconds).add(BigDecimal.valueOf(time.toMillisPart(), 3))) + " s";
+    }
+
+    private static String decimal(BigDecimal number) {
+        return number.stripTrailingZeros().toPlainString();
     }
 
     private static boolean isUnsafe(char c) {

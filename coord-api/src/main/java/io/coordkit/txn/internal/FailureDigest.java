@@ -8,7 +8,7 @@ import java.util.stream.Collectors;
  * duration or the id of a request. So words with digits are ignored, except status codes such as 503.
  */
 public final class FailureDigest {
-    private static final Pattern AMOUNT = Pattern.compile("\\d{1,19} (ms|attempts)");
+    private static final Pattern AMOUNT = Pattern.compile("\\d{1,19} (ms|s|min|h|attempts)\\b");
     private static final Pattern BETWEEN_WORDS = Pattern.compile("[^\\p{L}\\d_.:-]+");
     private static final Pattern LASTING_WORD = Pattern.compile("\\D*|[45]\\d\\d[.:]?");
 

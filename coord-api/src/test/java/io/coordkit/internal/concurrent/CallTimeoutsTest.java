@@ -39,6 +39,6 @@ class CallTimeoutsTest {
     private static void assertTimeout(CompletableFuture<?> call) {
         assertThatThrownBy(() -> call.get(1, TimeUnit.MINUTES))
                 .hasCauseInstanceOf(TimeoutException.class)
-                .hasMessageContaining("no answer within PT0.2S");
+                .hasMessageContaining("no answer within 200 ms");
     }
 }

@@ -3,10 +3,29 @@ package io.coordkit.internal.logging;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.ConfigurationException;
+import java.time.Duration;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class LogTextTest {
+    @ParameterizedTest
+    @CsvSource({
+        "PT0S, 0 s",
+        "PT0.00025S, 0.25 ms",
+        "PT0.123456S, 123 ms",
+        "PT20.276999S, 20.276 s",
+        "PT30S, 30 s",
+        "PT90S, 90 s",
+        "PT5M, 5 min",
+        "PT48H, 48 h",
+        "PT-1.5S, -1.5 s"
+    })
+    void duration_hasAUnit(Duration time, String text) {
+        assertThat(LogText.duration(time)).isEqualTo(text);
+    }
+
     @Test
     void excerpt_hasAtMost100Characters_andNoPartOfAPassword() {
         assertThat(LogText.excerpt("x".repeat(100))).isEqualTo("x".repeat(100));

@@ -84,7 +84,7 @@ class LockCoreTest {
         Hold hold = client.mutex("a").tryAcquire().orElseThrow();
         time.pause(ofSeconds(31));
         assertThat(hold.isHeld()).isFalse();
-        assertThatThrownBy(hold::check).isInstanceOf(LockLostException.class).hasMessageContaining("TTL of PT30S");
+        assertThatThrownBy(hold::check).isInstanceOf(LockLostException.class).hasMessageContaining("TTL of 30 s");
     }
 
     @Test

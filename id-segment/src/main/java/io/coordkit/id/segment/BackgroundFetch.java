@@ -2,6 +2,7 @@ package io.coordkit.id.segment;
 
 import io.coordkit.CoordException;
 import io.coordkit.internal.concurrent.Backoff;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Runbook;
 import java.time.Duration;
 import java.util.concurrent.locks.Condition;
@@ -154,7 +155,7 @@ final class BackgroundFetch {
                         "Ids '{}': closed although a call to the allocator was still running after {}. If the call"
                                 + " returns a range of ids, they are never issued",
                         tag,
-                        MAX_CLOSING);
+                        LogText.duration(MAX_CLOSING));
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

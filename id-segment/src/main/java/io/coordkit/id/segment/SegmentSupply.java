@@ -5,6 +5,7 @@ import io.coordkit.CoordException.Kind;
 import io.coordkit.id.IdRange;
 import io.coordkit.id.IdUnavailableException;
 import io.coordkit.id.internal.IdView;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Runbook;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordObserver;
@@ -168,7 +169,7 @@ final class SegmentSupply {
                 }
                 fetch.start();
                 if (remaining <= 0) {
-                    throw unavailable("the allocator returned no range within " + maxWait);
+                    throw unavailable("the allocator returned no range within " + LogText.duration(maxWait));
                 }
                 waited = true;
                 remaining = changed.awaitNanos(remaining);

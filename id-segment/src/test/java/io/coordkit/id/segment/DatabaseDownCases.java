@@ -103,7 +103,10 @@ abstract class DatabaseDownCases {
 
             assertThatThrownBy(() -> takeAtMost(ids, 4 * STEP))
                     .isInstanceOf(IdUnavailableException.class)
-                    .hasMessageContainingAll("'order'", MAX_WAIT.toString(), "the database did not allocate a range");
+                    .hasMessageContainingAll(
+                            "'order'",
+                            "within " + MAX_WAIT.toSeconds() + " s",
+                            "the database did not allocate a range");
             assertThat(events)
                     .filteredOn(CoordEvent.IdStalled.class::isInstance)
                     .last()

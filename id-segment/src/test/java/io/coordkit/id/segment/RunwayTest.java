@@ -101,7 +101,7 @@ class RunwayTest {
 
         assertThatThrownBy(() -> run(600))
                 .isInstanceOf(IdUnavailableException.class)
-                .hasMessageContainingAll("'order'", "PT1S", "the store is down");
+                .hasMessageContainingAll("'order'", "1 s", "the store is down");
 
         allocator.failuresToCome.set(0);
         await(() -> answers(ids));

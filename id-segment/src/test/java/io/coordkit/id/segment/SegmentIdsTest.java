@@ -99,7 +99,7 @@ class SegmentIdsTest {
 
         assertThatThrownBy(ids::next)
                 .isInstanceOf(IdUnavailableException.class)
-                .hasMessageContaining("PT2S")
+                .hasMessageContaining("2 s")
                 .hasMessageContaining("the store is down")
                 .hasRootCauseMessage("Ids 'order': the store is down");
         assertThat(stalls()).hasSize(1);

@@ -1,6 +1,7 @@
 package io.coordkit.id.snowflake;
 
 import io.coordkit.id.IdUnavailableException;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordObserver;
 import java.time.Duration;
@@ -80,8 +81,8 @@ final class ClockWait {
                 if (Math.max(paused, ticker.getAsLong() - began) >= limit) {
                     throw new IdUnavailableException(
                             tag,
-                            condition.name() + " did not come within " + maxWait + ". By the clock, it is still " + left
-                                    + " ns away",
+                            condition.name() + " did not come within " + LogText.duration(maxWait)
+                                    + ". By the clock, it is still " + left + " ns away",
                             null);
                 }
                 long requested = Math.max(pause, Math.min(left, LONGEST_SLEEP_NANOS));

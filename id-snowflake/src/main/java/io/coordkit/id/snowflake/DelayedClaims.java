@@ -2,6 +2,7 @@ package io.coordkit.id.snowflake;
 
 import io.coordkit.CoordException.Kind;
 import io.coordkit.id.IdUnavailableException;
+import io.coordkit.internal.logging.LogText;
 import java.time.Duration;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -218,7 +219,7 @@ final class DelayedClaims {
                 throw windowEnded(window, "the latest renewal failed: " + failure.getMessage(), failure);
             }
             if (waited > renewalWithin.toNanos()) {
-                throw windowEnded(window, "no renewal came within " + renewalWithin, null);
+                throw windowEnded(window, "no renewal came within " + LogText.duration(renewalWithin), null);
             }
             return RECHECK_NANOS;
         }

@@ -217,7 +217,7 @@ class LeasedSnowflakeTest {
 
         assertThatThrownBy(ids::next)
                 .isInstanceOf(IdUnavailableException.class)
-                .hasMessageContainingAll("worker number " + ids.worker(), "ended at", "no renewal", "PT10S");
+                .hasMessageContainingAll("worker number " + ids.worker(), "ended at", "no renewal", "10 s");
         assertThat(storeClock.instant()).isBeforeOrEqualTo(woken.plus(WINDOW).plusMillis(2));
         meanwhile = ids::renew;
         assertThat(timeOf(ids.next())).as("after the stop").isAfter(woken);

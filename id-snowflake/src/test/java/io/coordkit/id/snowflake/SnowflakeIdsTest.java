@@ -104,7 +104,7 @@ class SnowflakeIdsTest {
         assertThatThrownBy(() -> ids.fill(new long[2]))
                 .isInstanceOf(IdUnavailableException.class)
                 .hasMessageContaining("'order'")
-                .hasMessageContaining("PT0.002S");
+                .hasMessageContaining("2 ms");
         assertThat(events).hasSize(2).allMatch(CoordEvent.IdStalled.class::isInstance);
     }
 

@@ -2,6 +2,7 @@ package io.coordkit.lock.sql;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.internal.concurrent.CallTimeouts;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
@@ -61,7 +62,8 @@ final class SqlLockCalls implements AutoCloseable {
 
     private BackendUnreachableException noAnswer() {
         return new BackendUnreachableException(
-                label + " did not answer within " + ANSWER_TIMEOUT + ", or its connection pool had no free connection",
+                label + " did not answer within " + LogText.duration(ANSWER_TIMEOUT)
+                        + ", or its connection pool had no free connection",
                 null);
     }
 

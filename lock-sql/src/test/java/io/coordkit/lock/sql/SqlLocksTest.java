@@ -147,7 +147,7 @@ class SqlLocksTest {
                 LockClient locks = SqlLocks.using(watched.over(pool))) {
             List<Connection> others = allFree(pool);
             assertThatThrownBy(locks.mutex("a")::tryAcquire)
-                    .hasMessageContaining("Lock database did not answer within PT5S")
+                    .hasMessageContaining("Lock database did not answer within 5 s")
                     .hasMessageContaining("no free connection");
             for (Connection other : others) {
                 other.close();

@@ -3,6 +3,7 @@ package io.coordkit.lock.zookeeper;
 import static io.coordkit.lock.zookeeper.ZooKeeperCalls.code;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Renewal;
 import io.coordkit.lock.zookeeper.QueueNode.Listing;
@@ -238,7 +239,10 @@ class QueueEntry {
             }
             withdrawn = true;
         }
-        log.warn("A lock request in {} was not renewed within its TTL of {}, so it was removed", node.queue(), ttl);
+        log.warn(
+                "A lock request in {} was not renewed within its TTL of {}, so it was removed",
+                node.queue(),
+                LogText.duration(ttl));
         startRemoval();
     }
 

@@ -2,6 +2,7 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.CoordException;
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Runbook;
 import io.coordkit.internal.logging.Throttle;
 import io.coordkit.jdbc.internal.background.BackgroundLoop;
@@ -140,7 +141,7 @@ final class InDoubtScan {
                                 + " Retrying every {}",
                         database.name(),
                         e.getMessage(),
-                        pause);
+                        LogText.duration(pause));
             }
         }
     }
@@ -188,10 +189,10 @@ final class InDoubtScan {
                                 + " {}. To list all branches in doubt, run: {}",
                         oldest,
                         database.name(),
-                        Duration.ofSeconds(age(oldest).toSeconds()),
+                        LogText.duration(Duration.ofSeconds(age(oldest).toSeconds())),
                         xids.size() == 1 ? "" : ", like " + (xids.size() - 1) + " more branches of the same log",
                         reasons.get(oldest),
-                        pause,
+                        LogText.duration(pause),
                         Runbook.PREPARED_BRANCH.see(),
                         TxnCommands.IN_DOUBT);
             }

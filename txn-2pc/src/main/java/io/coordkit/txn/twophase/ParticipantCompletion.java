@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
@@ -142,7 +143,7 @@ final class ParticipantCompletion {
                     "{} is reported as committed without proof: its transaction is older than the retention of {}, so"
                             + " its guard row may have been deleted",
                     name,
-                    retention);
+                    LogText.duration(retention));
             return new BranchReply.Done();
         }
         return new BranchReply.Refused(

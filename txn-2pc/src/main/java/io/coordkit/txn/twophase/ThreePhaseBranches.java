@@ -1,6 +1,7 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Runbook;
 import io.coordkit.internal.logging.Throttle;
 import io.coordkit.jdbc.internal.background.Purge;
@@ -148,7 +149,7 @@ final class ThreePhaseBranches implements AutoCloseable {
                 name,
                 state == State.PRE_COMMITTED ? "commits" : "rolls back",
                 state == State.PRE_COMMITTED ? "all had voted yes" : "it does not know the other votes",
-                maxWait,
+                LogText.duration(maxWait),
                 inquiry.origin().home(),
                 Runbook.DIVERGENCE.see());
         contacts.remove(name);
@@ -280,7 +281,7 @@ final class ThreePhaseBranches implements AutoCloseable {
                         "Database '{}' could not list the branches that ended by themselves, so their decisions are"
                                 + " not asked for. Retrying every {}. Cause: {}",
                         database.name(),
-                        askEvery,
+                        LogText.duration(askEvery),
                         e.getMessage());
             }
         } finally {

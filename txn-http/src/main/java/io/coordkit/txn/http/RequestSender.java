@@ -99,8 +99,8 @@ final class RequestSender {
             try {
                 replaceIfSilent(client, answersBefore); // first, because the caller may repeat the call at once
             } finally {
-                answer.completeExceptionally(
-                        new TxnException("No complete answer from " + uri + " within " + timeout, null));
+                answer.completeExceptionally(new TxnException(
+                        "No complete answer from " + uri + " within " + LogText.duration(timeout), null));
             }
         });
         var unused = answer.whenComplete((received, failure) -> {

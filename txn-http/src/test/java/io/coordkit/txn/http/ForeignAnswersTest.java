@@ -198,7 +198,7 @@ class ForeignAnswersTest {
         try (BranchEndpoint hurried = HttpEndpoints.participant(proxy.url(), ACCESS, own, Duration.ofMillis(300))) {
             // On a busy machine, a call can time out before it has reached the server.
             Patiently.await("a connection is closed", MAX_WAIT, () -> {
-                assertUnknown(hurried.call(TRY), "No complete answer from " + proxy.url() + " within PT0.3S");
+                assertUnknown(hurried.call(TRY), "No complete answer from " + proxy.url() + " within 300 ms");
                 return closed.get();
             });
         }

@@ -40,7 +40,11 @@ final class DeliveryFailureReports {
     }
 
     void timedOut(StoredMessage stored, String error) {
-        report(stored, error, "The repeat may take " + parts.timeLimits().after(error) + ". " + MORE_TIME, null);
+        report(
+                stored,
+                error,
+                "The repeat may take " + LogText.duration(parts.timeLimits().after(error)) + ". " + MORE_TIME,
+                null);
     }
 
     void givenUp(StoredMessage stored, String error) {
@@ -75,7 +79,7 @@ final class DeliveryFailureReports {
                     stored.id(),
                     name,
                     took.toMillis(),
-                    parts.timeLimits().longest(),
+                    LogText.duration(parts.timeLimits().longest()),
                     MORE_TIME);
         }
     }
@@ -97,8 +101,8 @@ final class DeliveryFailureReports {
                             + " destination is reachable, and that its client has a time limit",
                     stored.id(),
                     name,
-                    parts.timeLimits().after(stored.lastError()),
-                    parts.stageLimit());
+                    LogText.duration(parts.timeLimits().after(stored.lastError())),
+                    LogText.duration(parts.stageLimit()));
         }
     }
 

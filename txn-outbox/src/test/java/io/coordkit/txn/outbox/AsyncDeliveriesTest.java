@@ -81,7 +81,7 @@ class AsyncDeliveriesTest extends Deliveries {
         Outbox outbox = open(quick(pool).lease(Duration.ofSeconds(1)).callTimeout(Duration.ofMillis(10)));
         String id = send(outbox, "mail", "k");
         outbox.deliverTo("mail", later);
-        warnings.await(id, "not acknowledged", "at most for PT8S");
+        warnings.await(id, "not acknowledged", "at most for 8 s");
         String due = "SELECT due_ms FROM coordkit_outbox";
         long first = Database.run(pool, due);
         await("renewals for two leases", () -> Database.run(pool, due) > first + 2_000);

@@ -1,6 +1,7 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.internal.admission.CallLimit;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.time.Uninterruptibly;
@@ -86,7 +87,10 @@ final class RemoteCall {
             waited = Duration.ofNanos(System.nanoTime() - began);
         }
         if (waited.compareTo(engine.options.callTimeout()) > 0) {
-            log.warn("{}: the call returned late, after {}. Raise coordkit.sagas.call-timeout", row, waited);
+            log.warn(
+                    "{}: the call returned late, after {}. Raise coordkit.sagas.call-timeout",
+                    row,
+                    LogText.duration(waited));
         }
         return answer;
     }
@@ -132,7 +136,8 @@ final class RemoteCall {
             Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
             throw new CallFailedException("Participant '" + participant + "' failed", cause);
         } catch (TimeoutException e) {
-            throw new TxnException("Participant '" + participant + "' did not answer within " + timeout, e);
+            throw new TxnException(
+                    "Participant '" + participant + "' did not answer within " + LogText.duration(timeout), e);
         }
     }
 

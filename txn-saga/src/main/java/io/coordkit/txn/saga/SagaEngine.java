@@ -237,7 +237,7 @@ final class SagaEngine {
         } catch (CoordException e) {
             log.warn(
                     "Other processes continue the sagas of this one only after its lease of {}: {}",
-                    options.lease(),
+                    LogText.duration(options.lease()),
                     LogText.brief(e));
         } finally {
             leaseLock.unlock();

@@ -1,6 +1,7 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.internal.hook.HookRunner;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.jdbc.internal.runner.LocalTransaction;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.saga.spi.SagaCall;
@@ -160,7 +161,8 @@ final class SagaGuard {
         if (row.isEmpty() && call.sentAt().isBefore(clock.instant().minus(oldestCall))) {
             throw new RefusedException(
                     BranchReply.Code.LATE_TRY,
-                    call + " was sent at " + call.sentAt() + ", more than " + oldestCall + " ago. Its saga may have"
+                    call + " was sent at " + call.sentAt() + ", more than " + LogText.duration(oldestCall)
+                            + " ago. Its saga may have"
                             + " ended. If the saga is still open, correct the clocks of both services");
         }
         if (row.isEmpty() && state == SagaGuardRow.COMPENSATED && call.isActionDone()) {

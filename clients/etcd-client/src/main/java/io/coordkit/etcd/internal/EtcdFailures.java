@@ -128,7 +128,7 @@ public final class EtcdFailures {
     public static String describe(Throwable failure, Duration limit) {
         Throwable root = root(failure);
         if (root instanceof TimeoutException) {
-            return "no answer within " + limit;
+            return "no answer within " + LogText.duration(limit);
         }
         StringBuilder text = new StringBuilder(LogText.brief(root));
         for (Throwable cause = root.getCause(); cause != null; cause = cause.getCause()) {

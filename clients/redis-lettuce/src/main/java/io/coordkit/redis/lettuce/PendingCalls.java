@@ -1,5 +1,6 @@
 package io.coordkit.redis.lettuce;
 
+import io.coordkit.internal.logging.LogText;
 import io.lettuce.core.RedisCommandTimeoutException;
 import io.netty.util.concurrent.EventExecutorGroup;
 import java.time.Duration;
@@ -48,7 +49,9 @@ final class PendingCalls {
         while (first != null && (first.answer().isDone() || now - first.sentAt() > limit.toNanos())) {
             calls.remove();
             if (!first.answer().isDone()) {
-                first.answer().completeExceptionally(new RedisCommandTimeoutException("no answer within " + limit));
+                first.answer()
+                        .completeExceptionally(
+                                new RedisCommandTimeoutException("no answer within " + LogText.duration(limit)));
             }
             first = calls.peek();
         }

@@ -1,6 +1,7 @@
 package io.coordkit.zookeeper.internal;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.logging.LogText;
 import java.time.Duration;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -33,8 +34,10 @@ public final class SessionTimeouts {
             throw new ConfigurationException(refusal);
         }
         if (timeout.compareTo(ttl.multipliedBy(2)) > 0) {
-            warnings.accept("ZooKeeper grants a session timeout of " + timeout + ". If a process dies, its locks stay"
-                    + " blocked that long, although their TTL is " + ttl + ". Shorten the client's session timeout or"
+            warnings.accept("ZooKeeper grants a session timeout of " + LogText.duration(timeout)
+                    + ". If a process dies, its locks stay"
+                    + " blocked that long, although their TTL is " + LogText.duration(ttl)
+                    + ". Shorten the client's session timeout or"
                     + " the servers' minSessionTimeout");
         }
     }

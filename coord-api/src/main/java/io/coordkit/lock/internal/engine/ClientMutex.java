@@ -1,5 +1,6 @@
 package io.coordkit.lock.internal.engine;
 
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockTimeoutException;
 import io.coordkit.lock.LockUnreachableException;
@@ -221,7 +222,7 @@ final class ClientMutex implements Mutex, AsyncAttempt {
     }
 
     private LockTimeoutException busy(Duration wait) {
-        return new LockTimeoutException(name, "stayed busy for " + wait, null);
+        return new LockTimeoutException(name, "stayed busy for " + LogText.duration(wait), null);
     }
 
     /** Returns the same failure with the stack trace of the calling thread, so that the log shows which call failed. */

@@ -1,6 +1,7 @@
 package io.coordkit.lock.internal.engine;
 
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.LockClient;
 import io.coordkit.time.Uninterruptibly;
 import java.time.Duration;
@@ -63,7 +64,7 @@ final class ExitHook {
             log.warn(
                     "The process exits, but the lock store did not acknowledge every release within {}. These locks"
                             + " stay taken until their TTL or lease is over",
-                    LONGEST_WAIT);
+                    LogText.duration(LONGEST_WAIT));
         }
     }
 }

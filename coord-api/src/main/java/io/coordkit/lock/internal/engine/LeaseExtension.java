@@ -49,7 +49,9 @@ final class LeaseExtension {
                     ? "the lease was not extended: " + cause.getMessage()
                     : "the store did not acknowledge the extension of the lease: " + LogText.brief(cause);
             throw new LockUnreachableException(
-                    lock.name(), reason + ". The lock is held for another " + hold.remaining(), cause);
+                    lock.name(),
+                    reason + ". The lock is held for another " + LogText.duration(hold.remaining()),
+                    cause);
         }
         hold.check();
     }

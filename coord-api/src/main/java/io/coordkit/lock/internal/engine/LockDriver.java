@@ -300,7 +300,9 @@ final class LockDriver implements LockEffects {
     public void callFailed(LockRequest request, String call, Throwable failure, boolean first) {
         String message = LogText.brief(failure);
         if (first && client.claimWarning()) {
-            String valid = call.equals("renew") ? "; the lock stays valid for another " + request.remaining() : "";
+            String valid = call.equals("renew")
+                    ? "; the lock stays valid for another " + LogText.duration(request.remaining())
+                    : "";
             log.warn(
                     "Lock '{}': the call '{}' to the store failed ({}). It is repeated{}",
                     label(),

@@ -2,6 +2,7 @@ package io.coordkit.lock.internal.engine;
 
 import io.coordkit.internal.concurrent.BoundedClose;
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockException;
 import io.coordkit.lock.LockOptions;
@@ -266,9 +267,9 @@ public final class LockEngine {
             log.warn(
                     "Lock client was closed, but the store did not acknowledge every release within {}. {} locks stay"
                             + " taken until their TTL of {} has passed, among them {}",
-                    wait,
+                    LogText.duration(wait),
                     inUse().count(),
-                    options.ttl(),
+                    LogText.duration(options.ttl()),
                     inUse().limit(LOGGED_NAMES).map(LockDriver::label).toList());
         } finally {
             warnedAtClose.set(true);

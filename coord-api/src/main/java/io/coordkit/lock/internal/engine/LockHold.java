@@ -135,7 +135,8 @@ final class LockHold implements Hold, AwaitedRelease {
             }
             outcome = ". The lock has expired there by now";
         } catch (ExecutionException | TimeoutException e) {
-            outcome = " within " + wait + ". The lock may stay taken until the store answers, or until it expires";
+            outcome = " within " + LogText.duration(wait)
+                    + ". The lock may stay taken until the store answers, or until it expires";
         }
         throw new LockUnreachableException(
                 name(),

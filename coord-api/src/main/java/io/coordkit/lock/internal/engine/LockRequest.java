@@ -1,5 +1,6 @@
 package io.coordkit.lock.internal.engine;
 
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.Mutex;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
@@ -185,7 +186,7 @@ final class LockRequest {
     String describeFailure() {
         String known = failures.describe();
         boolean silent = (isRequesting() || isReleasing()) && sinceSent().compareTo(SILENCE) >= 0;
-        return known == null && silent ? "the lock store has not answered for " + sinceSent() : known;
+        return known == null && silent ? "the lock store has not answered for " + LogText.duration(sinceSent()) : known;
     }
 
     // ---- holding ----------------------------------------------------------------------------------------------------

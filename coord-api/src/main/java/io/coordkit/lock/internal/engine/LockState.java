@@ -332,7 +332,7 @@ final class LockState {
     }
 
     private String notRenewed(StoreFailures failures) {
-        return "no renewal succeeded within the TTL of " + options.ttl()
+        return "no renewal succeeded within the TTL of " + LogText.duration(options.ttl())
                 + (failures.last() == null ? "" : "; " + failures.describe());
     }
 

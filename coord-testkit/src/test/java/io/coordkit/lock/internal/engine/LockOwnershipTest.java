@@ -55,7 +55,7 @@ class LockOwnershipTest extends LockTransitions {
         time.pause(OPTIONS.ttl());
 
         assertThat(state.stillHolds(held)).isFalse();
-        assertThat(asked.lastOwnership().lossReason()).isEqualTo("no renewal succeeded within the TTL of PT30S");
+        assertThat(asked.lastOwnership().lossReason()).isEqualTo("no renewal succeeded within the TTL of 30 s");
     }
 
     @Test

@@ -13,6 +13,7 @@ import io.coordkit.id.internal.CounterSource;
 import io.coordkit.id.internal.RangeCounter;
 import io.coordkit.internal.classpath.VersionConflict;
 import io.coordkit.internal.concurrent.Backoff;
+import io.coordkit.internal.logging.LogText;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
@@ -95,7 +96,7 @@ final class EtcdRanges implements RangeAllocator, CounterSource {
             if (System.nanoTime() - began > MAX_WAIT.toNanos()) {
                 throw new IdUnavailableException(
                         tag,
-                        "no range could be allocated in " + attempt + " attempts within " + MAX_WAIT
+                        "no range could be allocated in " + attempt + " attempts within " + LogText.duration(MAX_WAIT)
                                 + ", because each time another client allocated one first. Set a greater step, which"
                                 + " causes fewer conflicts",
                         null);

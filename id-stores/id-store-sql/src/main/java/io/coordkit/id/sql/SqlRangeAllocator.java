@@ -11,6 +11,7 @@ import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.RangeGuarantee;
 import io.coordkit.id.internal.CounterSource;
 import io.coordkit.id.internal.RangeCounter;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
@@ -169,7 +170,8 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
             case CONFLICT ->
                 Thread.currentThread().isInterrupted()
                         ? "interrupted after another client allocated a range first"
-                        : "no range could be allocated within " + MAX_WAIT + ", because each time another client"
+                        : "no range could be allocated within " + LogText.duration(MAX_WAIT)
+                                + ", because each time another client"
                                 + " allocated one first. Set a greater step, which causes fewer conflicts";
             default -> "the database did not allocate a range: " + SqlFailureKind.reason(e);
         };

@@ -4,6 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.OutboxSetting;
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Throttle;
 import io.coordkit.time.Uninterruptibly;
 import java.time.Duration;
@@ -170,7 +171,7 @@ final class OwnProducer implements ProducerSource {
                     CompletableFuture.runAsync(producer::close, task -> threads.start("coordkit-kafka-close", task)),
                     wait);
         } catch (ExecutionException | TimeoutException e) {
-            log.debug("A Kafka producer has not closed within {}", wait, e);
+            log.debug("A Kafka producer has not closed within {}", LogText.duration(wait), e);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.coordkit.kafka.internal;
 
+import io.coordkit.internal.logging.LogText;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -98,7 +99,7 @@ final class WatchedProducer {
     }
 
     private Exception unanswered() {
-        defect = "it has not answered for " + settings.answerLimit();
+        defect = "it has not answered for " + LogText.duration(settings.answerLimit());
         isDead = true;
         noteFailure();
         return new KafkaException("The producer has not answered within delivery.timeout.ms, so its thread has probably"

@@ -2,6 +2,7 @@ package io.coordkit.txn.coordinator.internal;
 
 import io.coordkit.internal.admission.FairShares;
 import io.coordkit.internal.admission.ShareLimit;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.time.Scheduler.Scheduled;
@@ -109,8 +110,8 @@ public final class BranchCaller {
                         timeout,
                         () -> answer.completeExceptionally(new TimeoutException(
                                 called.get()
-                                        ? "no answer within " + timeout
-                                        : "not called within " + timeout
+                                        ? "no answer within " + LogText.duration(timeout)
+                                        : "not called within " + LogText.duration(timeout)
                                                 + ", because earlier calls still block this participant's threads")));
         CompletionStage<BranchReply> end = answer;
         end.whenComplete((reply, failure) -> timer.cancel());

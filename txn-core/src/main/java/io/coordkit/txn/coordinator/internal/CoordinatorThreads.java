@@ -3,6 +3,7 @@ package io.coordkit.txn.coordinator.internal;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.time.Scheduler;
 import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.TxnException;
@@ -122,7 +123,7 @@ public final class CoordinatorThreads {
         try {
             return Uninterruptibly.get(answer.toCompletableFuture(), timeout);
         } catch (TimeoutException e) {
-            throw new TxnException("The transaction log has not answered within " + timeout, e);
+            throw new TxnException("The transaction log has not answered within " + LogText.duration(timeout), e);
         } catch (ExecutionException e) {
             if (e.getCause() instanceof RuntimeException cause) {
                 throw cause;

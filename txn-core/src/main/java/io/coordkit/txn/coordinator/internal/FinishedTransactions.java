@@ -1,5 +1,6 @@
 package io.coordkit.txn.coordinator.internal;
 
+import io.coordkit.internal.logging.LogText;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -63,7 +64,7 @@ final class FinishedTransactions {
             log.warn(
                     "The log could not record that {} transactions are finished, next attempt in {}: {}",
                     batch.size(),
-                    runtime.retry().max(),
+                    LogText.duration(runtime.retry().max()),
                     e.getMessage());
             runtime.threads().scheduler().schedule(runtime.retry().max(), this::writeSoon);
             return;

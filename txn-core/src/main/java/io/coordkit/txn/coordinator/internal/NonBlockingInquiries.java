@@ -1,6 +1,7 @@
 package io.coordkit.txn.coordinator.internal;
 
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.time.Scheduler;
 import io.coordkit.time.Scheduler.Scheduled;
 import io.coordkit.txn.spi.Inquiry;
@@ -51,7 +52,9 @@ public final class NonBlockingInquiries implements InquiryEndpoint {
     public CompletionStage<InquiryReply> ask(Inquiry inquiry) {
         CompletableFuture<InquiryReply> answer = new CompletableFuture<>();
         Scheduled late = scheduler.schedule(
-                TIMEOUT, () -> answer.completeExceptionally(new TimeoutException("no answer within " + TIMEOUT)));
+                TIMEOUT,
+                () -> answer.completeExceptionally(
+                        new TimeoutException("no answer within " + LogText.duration(TIMEOUT))));
         try {
             threads.execute(() -> deliver(inquiry, answer));
         } catch (RejectedExecutionException e) {

@@ -1,6 +1,7 @@
 package io.coordkit.txn.coordinator.internal;
 
 import io.coordkit.internal.CloseDeadline;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.StackTraces;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.txn.AbortCode;
@@ -247,7 +248,10 @@ final class TransactionRunner {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (TimeoutException e) {
-            log.info("Transaction {}: decided, but not every branch has acknowledged within {}", gid, phase2Timeout);
+            log.info(
+                    "Transaction {}: decided, but not every branch has acknowledged within {}",
+                    gid,
+                    LogText.duration(phase2Timeout));
         } catch (TxnException | IllegalStateException e) { // the latter if the coordinator is being closed
             log.warn(
                     "Transaction {}: decided; whether every branch has acknowledged is unknown: {}",

@@ -1,6 +1,7 @@
 package io.coordkit.txn.core.internal;
 
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Runbook;
 import io.coordkit.time.Scheduler;
 import io.coordkit.time.Scheduler.Scheduled;
@@ -193,7 +194,7 @@ public final class LogMembership implements AutoCloseable {
                             + " run out, new transactions are refused, and others may take over its transactions. Check"
                             + " that the log's database is up: {}",
                     coordinator(),
-                    lease,
+                    LogText.duration(lease),
                     pauseAfterFailure().toMillis(),
                     failure.getMessage());
         } else {

@@ -198,7 +198,12 @@ public final class ServiceClaims {
         try {
             call(sql -> table.remove(sql, held));
         } catch (CoordException e) {
-            log.info("The {} {} stays claimed for up to {}: {}", part.kind(), held, table.lease(), LogText.brief(e));
+            log.info(
+                    "The {} {} stays claimed for up to {}: {}",
+                    part.kind(),
+                    held,
+                    LogText.duration(table.lease()),
+                    LogText.brief(e));
         }
     }
 

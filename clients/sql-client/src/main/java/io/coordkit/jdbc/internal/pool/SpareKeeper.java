@@ -1,6 +1,7 @@
 package io.coordkit.jdbc.internal.pool;
 
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.jdbc.internal.background.BackgroundLoop;
 import io.coordkit.time.Uninterruptibly;
 import java.sql.SQLException;
@@ -85,7 +86,7 @@ public final class SpareKeeper {
                 spare.exchangeFor(RawConnection.from(source));
             }
         } catch (SQLException | RuntimeException e) { // pools throw both
-            log.debug("The pool gave no spare connection; next attempt in {}", PAUSE, e);
+            log.debug("The pool gave no spare connection; next attempt in {}", LogText.duration(PAUSE), e);
         }
     }
 

@@ -1,5 +1,6 @@
 package io.coordkit.jdbc.internal.xa;
 
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.sql.Statements.Call;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -39,7 +40,7 @@ final class BoundedCall {
             }
             throw new SQLException(e.getCause());
         } catch (TimeoutException e) {
-            return givenUp(answer, new SQLException("no answer within " + timeout, e));
+            return givenUp(answer, new SQLException("no answer within " + LogText.duration(timeout), e));
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return givenUp(answer, new SQLException("interrupted while waiting for the answer", e));

@@ -1,6 +1,7 @@
 package io.coordkit.jdbc.internal.xa;
 
 import io.coordkit.CoordException.Kind;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.TxnException;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
@@ -104,7 +105,7 @@ public final class XaPool<C extends XaPool.Member> {
             if (!permits.tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS)) {
                 throw new TxnException(
                         Kind.UNREACHABLE,
-                        noConnection() + " became free within " + wait + ": all " + maxConnections
+                        noConnection() + " became free within " + LogText.duration(wait) + ": all " + maxConnections
                                 + " are in use. Raise maxConnections or shorten transactions",
                         null);
             }

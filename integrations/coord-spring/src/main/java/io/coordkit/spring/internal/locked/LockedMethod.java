@@ -183,7 +183,7 @@ final class LockedMethod {
     }
 
     LockTimeoutException busy(String lock) {
-        return new LockTimeoutException(lock, "stayed busy for " + wait, null);
+        return new LockTimeoutException(lock, "stayed busy for " + LogText.duration(wait), null);
     }
 
     /** Returns this lock with the time limits of the annotation. */

@@ -1,6 +1,7 @@
 package io.coordkit.txn.core.internal.files;
 
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.TxnException;
 import java.io.IOException;
@@ -177,7 +178,7 @@ public final class LogWriter implements AutoCloseable {
         } catch (ExecutionException | TimeoutException e) {
             logger.warn(
                     "The transaction log has not closed within {}. Its thread ends when the disk answers",
-                    CLOSE_TIMEOUT);
+                    LogText.duration(CLOSE_TIMEOUT));
         }
     }
 }

@@ -2,6 +2,7 @@ package io.coordkit.txn.core.internal.sql;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
@@ -96,8 +97,8 @@ public final class LogDatabase {
                 if (!caller.isOverdue()) {
                     throw e;
                 }
-                TxnException late =
-                        new TxnException("The transaction log has not answered within " + ofCaller.limit(), null);
+                TxnException late = new TxnException(
+                        "The transaction log has not answered within " + LogText.duration(ofCaller.limit()), null);
                 late.addSuppressed(e); // as a cause, it would count as the database's answer
                 throw late;
             }
