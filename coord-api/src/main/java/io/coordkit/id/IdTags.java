@@ -19,8 +19,10 @@ public final class IdTags {
      */
     public static String require(String tag) {
         if (tag.isEmpty() || tag.length() > MAX_LENGTH) {
-            throw new IllegalArgumentException("tag must have 1 to " + MAX_LENGTH + " characters, had " + tag.length()
-                    + ": '" + LogText.excerpt(tag) + "'");
+            // The contracts of coord-testkit expect the whole tag if it is one character too long.
+            String quoted = tag.length() > MAX_LENGTH + 1 ? LogText.excerpt(tag) : tag;
+            throw new IllegalArgumentException(
+                    "tag must have 1 to " + MAX_LENGTH + " characters, had " + tag.length() + ": '" + quoted + "'");
         }
         if (!tag.equals(tag.strip()) || tag.chars().anyMatch(Character::isISOControl)) {
             throw new IllegalArgumentException(

@@ -6,6 +6,7 @@ import java.math.BigDecimal;
 import java.math.MathContext;
 import java.time.Duration;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Prepares text from users and other libraries for log lines and exception messages. The result is short and has only
@@ -89,7 +90,8 @@ public final class LogText {
      * Returns at most 100 characters of a user's input, for a message that quotes it. A longer text loses its passwords
      * before the cut, because {@link SecretMasking} cannot recognize the beginning of one.
      */
-    public static String excerpt(String input) {
+    public static String excerpt(@Nullable Object given) {
+        String input = String.valueOf(given);
         if (input.length() <= EXCERPT) {
             return input;
         }
@@ -102,11 +104,11 @@ public final class LogText {
      * because the contracts of {@code coord-testkit} look for the rejected value in that form.
      */
     public static String duration(Duration time) {
-        long seconds = time.getSeconds();
-        if (seconds == 0 && time.getNano() > 0) {
-            return decimal(BigDecimal.valueOf(time.getNano(), 6).round(new MathContext(3))) + " ms";
+        long seconds = time.toSeconds();
+        if (seconds == 0 && time.toNanosPart() > 0) {
+            return decimal(BigDecimal.valueOf(time.toNanosPart(), 6).round(new MathContext(3))) + " ms";
         }
-        if (seconds != 0 && seconds % 60 == 0 && time.getNano() == 0) {
+        if (seconds != 0 && seconds % 60 == 0 && time.toNanosPart() == 0) {
             return seconds % 3_600 == 0 ? time.toHours() + " h" : time.toMinutes() + " min";
         }
         return decimal(BigDecimal.valueOf(seconds).add(BigDecimal.valueOf(time.toMillisPart(), 3))) + " s";
