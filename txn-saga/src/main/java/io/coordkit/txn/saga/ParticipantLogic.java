@@ -61,11 +61,11 @@ record ParticipantLogic<Q, R>(
         Optional<R> result = lend(
                 local,
                 mark,
-                lent -> Optional.ofNullable(UndoableStep.runAction(
+                lent -> UndoableStep.runAction(
                         call.sagaName(),
                         call.step(),
                         compensation != null && !call.isForwardOnly(),
-                        () -> action.run(new ParticipantContext(call, lent), request))));
+                        () -> Optional.ofNullable(action.run(new ParticipantContext(call, lent), request))));
         try {
             return type.result()
                     .map(codec -> PayloadSize.result(PayloadChecks.writeReadable(

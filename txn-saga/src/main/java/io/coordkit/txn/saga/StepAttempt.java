@@ -165,15 +165,19 @@ final class StepAttempt<I> {
         return engine.hook.run(saga.name(), row.id(), this::<Object>input, code);
     }
 
-    private <R extends @Nullable Object> R act(WorkGate.Work<R, Exception> action) throws Exception {
+    private <C extends SagaContext, J, R> @Nullable R act(SagaStep.Action<C, J, R> action, C scope) throws Exception {
         return UndoableStep.runAction(
-                saga.name(), row.current().name(), row.current().role() == StepList.Role.STEP, action);
+                        saga.name(),
+                        row.current().name(),
+                        row.current().role() == StepList.Role.STEP,
+                        () -> Optional.ofNullable(action.run(scope, input())))
+                .orElse(null);
     }
 
     private <J, R> SagaChange local(SagaStep<J, R> step, StepCode.Local<J, R> code, SagaContext.Local scope)
             throws Exception {
         if (!isCompensation) {
-            return acted(StepResults.encode(step, act(() -> code.action().run(scope, input()))));
+            return acted(StepResults.encode(step, act(code.action(), scope)));
         }
         if (row.stepNo < row.done) { // otherwise the action was in doubt, and an operator has undone it
             compensate(step, code.undo(), scope);
@@ -186,7 +190,7 @@ final class StepAttempt<I> {
         isCompensation &= row.stepNo < row.done || !code.guarantee().isAnswerRepeated();
         StepScope.WithKey scope = new StepScope.WithKey(stored, isCompensation);
         if (!isCompensation) {
-            return actedOutside(step, code, act(() -> code.action().run(scope, input())));
+            return actedOutside(step, code, act(code.action(), scope));
         }
         compensate(step, code.undo(), scope);
         success = new LateSuccess(row, true);

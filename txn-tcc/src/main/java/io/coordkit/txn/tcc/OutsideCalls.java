@@ -105,7 +105,10 @@ final class OutsideCalls<Q, R> {
         OutsideCall outside = keyed(row.withStoredLog(call), Operation.TRY, 0);
         return outside(call, row, row.tried(), () -> {
             try {
-                return written(call, UndoableStep.runTry(call, () -> steps.onTry(outside, request)));
+                return written(
+                        call,
+                        UndoableStep.runTry(call, () -> Optional.ofNullable(steps.onTry(outside, request)))
+                                .orElse(null));
             } catch (RefusedException e) {
                 return new Answer<>(TryReply.of(e.toReply()), null, true);
             }

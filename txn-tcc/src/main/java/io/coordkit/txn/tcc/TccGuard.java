@@ -177,7 +177,10 @@ final class TccGuard<Q, R> {
                         local,
                         call,
                         lent -> UndoableStep.runTry(
-                                call, () -> steps.onTry(new StepContext(call, lent, holds), codecs.request(call)))));
+                                        call,
+                                        () -> Optional.ofNullable(
+                                                steps.onTry(new StepContext(call, lent, holds), codecs.request(call))))
+                                .orElse(null)));
         Optional<Payload> result = codecs.write(call, returned.orElse(null));
         if (result.isPresent()) {
             table.storeResult(local, call, result.get());

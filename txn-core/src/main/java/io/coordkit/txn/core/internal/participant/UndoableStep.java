@@ -4,7 +4,6 @@ import io.coordkit.internal.WorkGate;
 import io.coordkit.txn.spi.BranchCall;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -21,19 +20,17 @@ public final class UndoableStep {
 
     private UndoableStep() {}
 
-    public static <T extends @Nullable Object, E extends Exception> T runTry(BranchCall call, WorkGate.Work<T, E> code)
-            throws E {
+    public static <T, E extends Exception> T runTry(BranchCall call, WorkGate.Work<T, E> code) throws E {
         return run("the try of participant '" + call.participant() + "'", code);
     }
 
     /** Runs a saga's action. It is not undoable if the saga can only go forward once the action is done. */
-    public static <T extends @Nullable Object, E extends Exception> T runAction(
+    public static <T, E extends Exception> T runAction(
             String saga, String step, boolean isUndoable, WorkGate.Work<T, E> code) throws E {
         return isUndoable ? run("the action of step '" + step + "' of saga '" + saga + "'", code) : code.run();
     }
 
-    private static <T extends @Nullable Object, E extends Exception> T run(String step, WorkGate.Work<T, E> code)
-            throws E {
+    private static <T, E extends Exception> T run(String step, WorkGate.Work<T, E> code) throws E {
         String before = CURRENT.get();
         CURRENT.set(step);
         try {
