@@ -26,6 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("compatibility")
 class MixedVersionsTest {
     private static final Set<String> KEPT = Set.of("sql-client", "txn-core", "txn-tcc");
+    private static final Set<String> USERS_OF_SQL_CLIENT =
+            Set.of("sql-client", "lock-sql", "txn-core", "txn-tcc", "txn-2pc", "txn-saga", "txn-outbox");
     private static final String COMMITTED = "Committed[";
 
     @TempDir
@@ -62,9 +64,12 @@ class MixedVersionsTest {
 
     @Test
     void jarsThatLink_workWithOneWarning() throws Exception {
-        assertThat(run(Released.SIXTH, Set.of("sql-client", "txn-core", "txn-tcc", "txn-2pc")))
+        assertThat(run(Released.SIXTH, USERS_OF_SQL_CLIENT))
                 .containsOnlyOnce("come from different releases")
-                .contains(current(), "): sql-client.jar, txn-core.jar, txn-tcc.jar, txn-2pc.jar.", COMMITTED);
+                .contains(current(), COMMITTED)
+                .contains(USERS_OF_SQL_CLIENT.stream()
+                        .map(module -> module + ".jar")
+                        .toList());
     }
 
     private static String current() {

@@ -48,6 +48,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
+import org.postgresql.PGConnection;
+import org.postgresql.PGNotification;
 
 /** JTA without Spring: the caller's transaction, commits that fail, the manager's timeout, and wrong setups. */
 @CoordkitServers
@@ -90,6 +92,22 @@ class JtaTest {
         assertOnce(id, commits ? 1 : 0);
         assertThat(hasMessage(id)).isEqualTo(commits);
         assertThat(shop.kit.sagas().find(id).isPresent()).isEqualTo(commits);
+    }
+
+    @Test
+    void messageForAnotherProcess_wakesIt() throws SQLException {
+        String other = JtaShop.createDatabase(Servers.shared().postgreSql()); // without the hints of other tests
+        try (JtaShop sender = new JtaShop(other);
+                Connection listener = DriverManager.getConnection(other)) {
+            listener.createStatement().execute("LISTEN coordkit_hint");
+
+            inTransaction(() -> sender.kit.outbox().send("elsewhere", null, EMPTY));
+
+            PGConnection driver = listener.unwrap(PGConnection.class);
+            assertThat(driver.getNotifications(60_000))
+                    .extracting(PGNotification::getParameter)
+                    .contains("public.coordkit_outbox elsewhere");
+        }
     }
 
     @Test

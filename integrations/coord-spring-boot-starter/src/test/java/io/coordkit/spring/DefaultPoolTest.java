@@ -16,14 +16,18 @@ import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.Tcc;
 import java.sql.Connection;
+import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
+import org.postgresql.PGConnection;
+import org.postgresql.PGNotification;
 import org.springframework.boot.WebApplicationType;
 import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
@@ -142,11 +146,30 @@ class DefaultPoolTest {
     }
 
     @Test
+    void messageForAnotherProcess_wakesIt() throws Exception {
+        try (Connection listener = DriverManager.getConnection(POOL.getJdbcUrl())) {
+            listener.createStatement().execute("LISTEN coordkit_hint");
+
+            bean(TransactionTemplate.class)
+                    .executeWithoutResult(status -> bean(Outbox.class).send("elsewhere", null, new byte[0]));
+
+            PGConnection driver = listener.unwrap(PGConnection.class);
+            PGNotification[] heard;
+            do { // a listener's probe uses the same channel
+                heard = driver.getNotifications(60_000);
+                assertThat(heard).isNotEmpty();
+            } while (Stream.of(heard).noneMatch(each -> each.getParameter().endsWith(" elsewhere")));
+        } finally {
+            bean(JdbcTemplate.class).update("DELETE FROM coordkit_outbox WHERE destination = 'elsewhere'");
+        }
+    }
+
+    @Test
     void partsShareTheirSpareConnections_soRequestsMayHoldAllOthers() throws Exception {
         Patiently.await(
-                "only three are kept",
+                "only three are kept, and one listens",
                 MAX_WAIT,
-                () -> POOL.getHikariPoolMXBean().getActiveConnections() == 3);
+                () -> POOL.getHikariPoolMXBean().getActiveConnections() == 4);
         var stock = bean(Participants.class).type("stock", String.class);
         Callable<String> request = () -> {
             try (Connection held = POOL.getConnection()) {

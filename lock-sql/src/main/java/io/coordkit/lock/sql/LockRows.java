@@ -107,8 +107,8 @@ abstract sealed class LockRows permits PolledRows, PostgreSqlRows {
         return text(template).replace("{list}", Statements.marks(values));
     }
 
-    /** Empty if the database cannot tell waiters of a release. */
-    abstract Optional<ReleaseNotifications> notifications();
+    /** Whether a release tells the waiters, by {@link PostgreSqlNotifications}. */
+    abstract boolean notifies();
 
     /**
      * Takes the lock if it is free.

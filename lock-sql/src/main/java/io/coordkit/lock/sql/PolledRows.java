@@ -95,8 +95,8 @@ final class PolledRows extends LockRows {
     }
 
     @Override
-    Optional<ReleaseNotifications> notifications() {
-        return Optional.empty();
+    boolean notifies() {
+        return false;
     }
 
     /** The driver returns the grant of a free lock with its answer, so there is no second query. */

@@ -104,8 +104,8 @@ final class PostgreSqlRows extends LockRows {
     }
 
     @Override
-    Optional<ReleaseNotifications> notifications() {
-        return Optional.of(new PostgreSqlNotifications());
+    boolean notifies() {
+        return true;
     }
 
     @Override

@@ -54,7 +54,7 @@ final class SqlDatabase implements AutoCloseable {
                 renewing,
                 new SqlLockCalls(client.executor(NAME + "-renewals", 1), label, SqlFailureKind::isContention),
                 new SqlLockCalls(client.executor(NAME + "-locked-rows", 1), label, SqlFailureKind.CONFLICT::equals));
-        this.waiters = new SqlWakeups(this, rows, statements, client.threads());
+        this.waiters = new SqlWakeups(this, rows, client);
         this.rowPurge = new LockRowPurge(this, rows.old(), client.threads());
         this.onClose = onClose;
     }

@@ -49,9 +49,9 @@ import javax.sql.DataSource;
  * <h2>Connections</h2>
  *
  * <p>A client works on up to 8 connections at the same time: 5 for requests, releases and polls, 2 for renewals, and on
- * PostgreSQL one that receives notifications while the client waits for a lock. A pool for locks needs at least 3
- * connections. The connections may have any settings, such as auto-commit off. The client restores these settings
- * before it returns a connection.
+ * PostgreSQL one that receives notifications while the client waits for a lock. All components on a pool share that
+ * one. A pool for locks needs at least 3 connections. The connections may have any settings, such as auto-commit off.
+ * The client restores these settings before it returns a connection.
  *
  * <p>The client keeps one connection of the application's pool, so that locks are renewed even if the application uses
  * all others. If the pool is known to be large enough, it keeps a second one for requests and releases.

@@ -1,10 +1,10 @@
 package io.coordkit.lock.sql;
 
-import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlSession;
 import io.coordkit.jdbc.internal.background.BackgroundLoop;
+import io.coordkit.jdbc.internal.notify.NotificationListener;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -18,8 +18,7 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
-import java.util.concurrent.locks.ReadWriteLock;
-import java.util.concurrent.locks.ReentrantReadWriteLock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * Wakes the waiters of one client when their locks may be free. It has a thread while a lock is busy for a waiter, and a
  * little longer. It borrows a connection for each poll.
  *
- * <p>While the {@link ReleaseListener} listens, a release wakes the next waiter at once. In addition, one query for all
+ * <p>While the {@link NotificationListener} listens, a release wakes the next waiter at once. In addition, one query for all
  * names looks for free locks: when a lock has expired, and every 5 s. So it also finds locks whose notification was
  * lost, because the releasing client died before it sent the notification, or because the notified client had died. The
  * clients that come next in the queue look sooner: when the lock is no longer reserved for the notified client. A
@@ -42,9 +41,7 @@ import org.slf4j.LoggerFactory;
  * that had the lock last then leaves it free until the next poll. Before that, the poll itself requests the lock.
  * Thread-safe.
  */
-final class SqlWakeups implements AutoCloseable {
-    static final Duration AFTER_FAILURE = Duration.ofSeconds(1);
-
+final class SqlWakeups implements NotificationListener.Subscriber, AutoCloseable {
     static final Duration SHORTEST_POLL = Duration.ofMillis(5);
     static final Duration LONGEST_POLL = Duration.ofSeconds(1);
     static final Duration POLL_WITH_NOTIFICATIONS = Duration.ofSeconds(5);
@@ -61,17 +58,18 @@ final class SqlWakeups implements AutoCloseable {
     private static final int PART_OF_WAIT = 10;
     private static final Duration SHORTEST_STEP = Duration.ofMillis(5);
     private static final Duration LONGEST_STEP = Duration.ofMillis(50);
+    private static final Duration AFTER_FAILURE = Duration.ofSeconds(1);
     private static final Duration LINGER = Duration.ofSeconds(10);
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
     private static final Logger log = LoggerFactory.getLogger(SqlWakeups.class);
 
     private final SqlDatabase database;
     private final LockRows rows;
-    private final Optional<ReleaseListener> listener;
+    private final Optional<NotificationListener> listener;
     private final BackgroundLoop loop;
     private final Map<Long, SqlRequest> waiting = new ConcurrentHashMap<>();
     private final AtomicBoolean isPollDue = new AtomicBoolean();
-    private final ReadWriteLock running = new ReentrantReadWriteLock();
+    private final ReentrantLock running = new ReentrantLock();
     private volatile long neededAt = System.nanoTime() - LINGER.toNanos();
     private volatile boolean closed;
 
@@ -79,18 +77,17 @@ final class SqlWakeups implements AutoCloseable {
     private long polledAt = System.nanoTime() - POLL_WITH_NOTIFICATIONS.toNanos();
     private double randomPart = 1;
 
-    /** @param executor lends the listener its connection */
-    SqlWakeups(SqlDatabase database, LockRows rows, SqlExecutor executor, Threads threads) {
+    SqlWakeups(SqlDatabase database, LockRows rows, SqlClient client) {
         this.database = database;
         this.rows = rows;
         this.loop = new BackgroundLoop(
-                threads,
+                client.threads(),
                 "coordkit-lock-sql-waiters",
                 "Looking for released locks has failed",
                 Duration.ZERO,
                 this::watch);
-        this.listener =
-                rows.notifications().map(source -> new ReleaseListener(database, executor, source, this, threads));
+        this.listener = rows.notifies() ? Optional.of(NotificationListener.of(client)) : Optional.empty();
+        listener.ifPresent(shared -> shared.add(this));
     }
 
     /** Adds a request that may have to wait. */
@@ -106,27 +103,45 @@ final class SqlWakeups implements AutoCloseable {
     void start() {
         neededAt = System.nanoTime();
         loop.runWhile(this::isActive);
-        listener.ifPresent(ReleaseListener::start);
+        listener.ifPresent(NotificationListener::start);
+    }
+
+    @Override
+    public String channel() {
+        return PostgreSqlNotifications.CHANNEL;
+    }
+
+    @Override
+    public boolean needsRoom() {
+        return false;
     }
 
     /** Whether there are waiters, or were a short time ago. */
-    boolean isActive() {
+    @Override
+    public boolean isActive() {
         return !closed && (!waiting.isEmpty() || System.nanoTime() - neededAt < LINGER.toNanos());
     }
 
-    /** Looks for free locks without waiting for the usual interval, because notifications may have been missed. */
-    void pollSoon() {
+    /** A lock may have become free before, so the next poll does not wait for the usual interval. */
+    @Override
+    public void listening() {
         isPollDue.set(true);
     }
 
-    void released(ReleaseNotifications.Release release) {
+    @Override
+    public void received(String payload) {
+        PostgreSqlNotifications.release(payload).ifPresent(this::released);
+    }
+
+    private void released(PostgreSqlNotifications.Release release) {
         waiting(release.notified()).ifPresent(SqlRequest::wake);
         release.next().forEach(ticket -> waiting(ticket).ifPresent(each -> each.setBusyAtMost(RESERVATION_OVER)));
     }
 
     /** Waits for a moment, and then polls if that is due. */
     private void watch() {
-        boolean isNotified = listener.filter(ReleaseListener::isListening).isPresent();
+        boolean isNotified =
+                listener.filter(shared -> shared.isListeningOn(channel())).isPresent();
         Duration interval = isNotified ? POLL_WITH_NOTIFICATIONS : pollInterval();
         long pollAt = polledAt + (long) (interval.toNanos() * randomPart);
         LockSupport.parkNanos(untilNextLook(pollAt).toNanos());
@@ -155,7 +170,7 @@ final class SqlWakeups implements AutoCloseable {
             // The waiters repeat their requests, which then report the failure to their callers.
             waiting.values().forEach(SqlRequest::wake);
             log.debug("{}: looking for released locks failed and is repeated", database.label(), e);
-            pollSoon();
+            isPollDue.set(true);
             loop.pause(AFTER_FAILURE);
         }
     }
@@ -233,14 +248,14 @@ final class SqlWakeups implements AutoCloseable {
     }
 
     /** Runs background work that uses a connection, so that {@link #close} can wait for it. */
-    void unlessClosed(Runnable work) {
-        running.readLock().lock();
+    private void unlessClosed(Runnable work) {
+        running.lock();
         try {
             if (!closed) {
                 work.run();
             }
         } finally {
-            running.readLock().unlock();
+            running.unlock();
         }
     }
 
@@ -251,9 +266,10 @@ final class SqlWakeups implements AutoCloseable {
     @Override
     public void close() {
         closed = true;
+        listener.ifPresent(shared -> shared.remove(this));
         try {
-            if (running.writeLock().tryLock(CLOSE_WAIT.toNanos(), TimeUnit.NANOSECONDS)) {
-                running.writeLock().unlock();
+            if (running.tryLock(CLOSE_WAIT.toNanos(), TimeUnit.NANOSECONDS)) {
+                running.unlock();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

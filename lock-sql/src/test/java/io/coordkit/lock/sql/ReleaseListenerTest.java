@@ -31,7 +31,6 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
@@ -87,31 +86,6 @@ class ReleaseListenerTest {
             Candidacy waiter = waiting(backend, "a", woken::release);
             awaitPolls(polls);
             assertWokenByTheRelease(holder, waiter, woken);
-            assertThat(listens).hasValue(0);
-        }
-    }
-
-    /** Other clients change the order in which the pooler lends its processes. */
-    @Test
-    void behindABusyPgBouncer_noProbeListens(PostgreSqlServer server) throws Exception {
-        AtomicInteger listens = new AtomicInteger();
-        try (PgBouncer bouncer = PgBouncer.start(server);
-                HikariDataSource pool = pool(bouncer.inFrontOf(server.createDatabase("busy_bouncer")), 6);
-                SqlDatabase database =
-                        SqlDatabase.open(counting("LISTEN", listens).over(pool), Optional.empty(), () -> {})) {
-            AtomicInteger refusals = new AtomicInteger();
-            Patiently.await("many probes", MAX_WAIT.multipliedBy(4), () -> {
-                CompletableFuture<?> otherClient =
-                        database.call(sql -> sql.one(row -> true, "SELECT pg_sleep(random() / 300)"));
-                CompletableFuture<?> probe = database.call(
-                                session -> new PostgreSqlNotifications().reach(session, database))
-                        .thenAccept(reaches -> refusals.addAndGet(reaches ? 0 : 1));
-                // A probe that times out has no result, and the listener would repeat it.
-                CompletableFuture.allOf(otherClient, probe)
-                        .exceptionally(timeout -> null)
-                        .join();
-                return refusals.get() >= 100 || listens.get() > 0;
-            });
             assertThat(listens).hasValue(0);
         }
     }

@@ -28,9 +28,10 @@ class RoundTripsTest {
             new Row("saga with one step", 3, 6, UsualCalls::sagaWithOneStep),
             new Row("saga with three steps", 7, 16, UsualCalls::sagaWithThreeSteps),
             new Row("transaction that starts a saga", 4, 6, UsualCalls::startInTransaction),
-            new Row("signal, until its saga has ended", 6, 6, UsualCalls::signal),
+            new Row("signal, until its saga has ended", 5, 6, UsualCalls::signal),
             new Row("transaction with a message with a key, until deleted", 6, 9, UsualCalls::messageWithKey),
             new Row("the same without a key", 5, 8, UsualCalls::messageWithoutKey),
+            new Row("transaction with a message and a signal for others", 5, 8, UsualCalls::forOtherProcesses),
             new Row("two-phase commit, two databases, until committed", 7, 11, UsualCalls::twoPhase),
             new Row("the same with lazy-begin", 5, 11, UsualCalls::twoPhaseWithLazyBegin),
             new Row("free lock, acquire and release", 2, 2, UsualCalls::freeLock));

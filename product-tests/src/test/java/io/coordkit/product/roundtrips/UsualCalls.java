@@ -9,15 +9,19 @@ import io.coordkit.CoordkitSetup;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.Locks;
 import io.coordkit.lock.sql.SqlLocks;
+import io.coordkit.outbox.Outbox;
 import io.coordkit.product.fixtures.Bookshop;
 import io.coordkit.product.fixtures.Database;
 import io.coordkit.product.roundtrips.Wire.Request;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaSignal;
 import io.coordkit.saga.SagaStep;
+import io.coordkit.saga.Sagas;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
+import io.coordkit.txn.outbox.SqlOutbox;
+import io.coordkit.txn.saga.SqlSagas;
 import io.coordkit.txn.tcc.TccSteps;
 import java.io.IOException;
 import java.sql.Connection;
@@ -163,6 +167,32 @@ final class UsualCalls implements AutoCloseable {
             }
         });
         kit.awaitIdle(MAX_WAIT);
+        return ofCaller(requests);
+    }
+
+    /** Only the caller's connection counts. The hints for other processes follow on a thread of their own. */
+    List<Request> forOtherProcesses() throws Exception {
+        String id = id();
+        kit.sagas().start(WAITING, id, "");
+        kit.awaitIdle(MAX_WAIT);
+        try (Sagas sagas = SqlSagas.builder(pool).open();
+                Outbox outbox = SqlOutbox.builder(pool).open();
+                Connection connection = pool.getConnection()) {
+            return ofCaller(record(wire, () -> {
+                connection.setAutoCommit(false);
+                note(connection, "the caller");
+                outbox.send(connection, "mail", null, Codec.text(), "");
+                sagas.signal(connection, id, PAID, "9");
+                connection.rollback();
+                connection.setAutoCommit(true);
+            }));
+        } finally {
+            kit.sagas().signal(id, PAID, "9");
+            kit.awaitIdle(MAX_WAIT);
+        }
+    }
+
+    private static List<Request> ofCaller(List<Request> requests) {
         int caller = requests.stream()
                 .filter(request -> request.text().contains("the caller"))
                 .findFirst()

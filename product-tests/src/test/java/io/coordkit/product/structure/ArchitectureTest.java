@@ -96,6 +96,7 @@ class ArchitectureTest {
                 // Each of these names its own kind.
                 .filteredOn(name -> !name.matches("txn\\.twophase\\.internal\\.database\\.\\w+Xa"))
                 .containsExactly(
+                        "jdbc.internal.notify.Hints",
                         "lock.sql.LockRows",
                         "txn.outbox.OutboxSql",
                         "txn.saga.SagaQueues",

@@ -35,6 +35,7 @@ class InternalPackagesTest {
             modules("sql-client lock-sql id-store-sql txn-core txn-tcc txn-2pc txn-saga txn-outbox")
                     .mayUse("internal.assembly internal.sql jdbc.internal jdbc.internal.background"
                             + " jdbc.internal.pool jdbc.internal.source jdbc.internal.timeout"),
+            modules("lock-sql txn-saga txn-outbox").mayUse("jdbc.internal.notify"),
 
             // Transactions, sagas and messages. The transports know no database and no coordinator.
             modules("sql-client txn-*").mayUse("internal internal.admission txn.internal"),

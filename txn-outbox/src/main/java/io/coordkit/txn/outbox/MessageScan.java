@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * is. Each pass starts anew, and so finds messages that were committed late.
  *
  * <p>A scan claims for one kind of {@link AttemptKind}, and pauses while that kind has no room. So all keys get their
- * turn. Used only by the sender's thread.
+ * turn. Used only by the sender's thread, except for {@link #isBehindBlockedKeys}.
  */
 final class MessageScan {
     private static final int SMALLEST_PAGE = 8;
@@ -58,6 +58,11 @@ final class MessageScan {
     /** The number of keys that the last page could not claim, if this pass reads all keys. */
     private int passed;
 
+    /** The same for all pages of this pass. */
+    private int passedInAll;
+
+    private volatile boolean isBehindBlockedKeys;
+
     /** The time for full pages without a message to claim, since the last rest. */
     private long wasted;
 
@@ -91,6 +96,7 @@ final class MessageScan {
         from = first;
         chosen = null;
         newest = Long.MAX_VALUE;
+        passedInAll = 0;
     }
 
     /** Begins a pass that reads only the pages of these keys. */
@@ -125,6 +131,11 @@ final class MessageScan {
 
     boolean isRunning() {
         return from != null || requested != null;
+    }
+
+    /** Whether the latest pass could not claim more keys than the largest page holds. */
+    boolean isBehindBlockedKeys() {
+        return isBehindBlockedKeys;
     }
 
     boolean hasRoom() {
@@ -206,6 +217,8 @@ final class MessageScan {
         } else {
             from = null;
         }
+        passedInAll += passed;
+        isBehindBlockedKeys = passedInAll > LARGEST_PAGE || (isBehindBlockedKeys && from != null);
         return batches;
     }
 

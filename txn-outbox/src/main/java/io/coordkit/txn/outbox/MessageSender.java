@@ -142,6 +142,16 @@ final class MessageSender {
         }
     }
 
+    /**
+     * Another process has written a message, whose key is unknown. Behind many blocked keys, a sweep for each hint would
+     * keep the database busy, so the message then waits for the poll.
+     */
+    void hinted() {
+        if (!sweep.isBehindBlockedKeys()) {
+            sweepFrom(MessageKey.FIRST);
+        }
+    }
+
     /** Interrupts running calls. The result completes when the thread has stored its last results. */
     CompletableFuture<Boolean> stop() {
         isStopped = true;

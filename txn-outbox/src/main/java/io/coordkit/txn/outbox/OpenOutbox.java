@@ -9,6 +9,8 @@ import io.coordkit.internal.logging.LogContext;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.claims.ServiceClaims;
+import io.coordkit.jdbc.internal.notify.Hint;
+import io.coordkit.jdbc.internal.notify.Hints;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.MessageWriter;
@@ -49,6 +51,7 @@ final class OpenOutbox implements Outbox, WorkGate.Owner, HealthSource {
     private final SenderParts parts;
     private final ServiceClaims claims;
     private final OutboxTransactions transactions;
+    private final Hints hints;
     private final Duration retention;
     private final Runnable afterClose;
     private final OutboxCleanup cleanup;
@@ -66,6 +69,7 @@ final class OpenOutbox implements Outbox, WorkGate.Owner, HealthSource {
             SenderParts parts,
             ServiceClaims claims,
             OutboxTransactions transactions,
+            Hints hints,
             Duration retention,
             Runnable afterClose) {
         this.tables = tables;
@@ -73,6 +77,7 @@ final class OpenOutbox implements Outbox, WorkGate.Owner, HealthSource {
         this.parts = parts;
         this.claims = claims;
         this.transactions = transactions;
+        this.hints = hints;
         this.retention = retention;
         this.afterClose = afterClose;
         this.admin = new SqlOutboxAdmin(executor, tables, this::wakeAll);
@@ -130,15 +135,19 @@ final class OpenOutbox implements Outbox, WorkGate.Owner, HealthSource {
         String id = ids.v7().toString();
         MessageKey stored = key == null ? MessageKey.ofKeyless(id) : MessageKey.of(key);
         requireOpen();
+        MessageSender sender = senders.get(destination);
+        Hint hint = sender != null && parts.isRunning() ? Hint.NONE : hints.forQueue(destination);
         transactions.callers().store(connection, "outbox.send", statements -> {
-            sql.write(statements, id, destination, stored, LogContext.currentTrace(), headers, message);
+            sql.write(statements, id, destination, stored, LogContext.currentTrace(), headers, message, hint);
             return id;
         });
         parts.gate().markAwaited();
         if (key != null) {
             cleanup.keys.added(1);
         }
-        MessageSender sender = senders.get(destination);
+        if (hint != Hint.NONE) {
+            transactions.callers().afterCommit(connection, hint::committed);
+        }
         if (sender != null) {
             sender.written(stored);
             transactions.callers().afterCommit(connection, () -> sender.wake(stored));
@@ -217,6 +226,7 @@ final class OpenOutbox implements Outbox, WorkGate.Owner, HealthSource {
             detach();
         }
         sender.start();
+        hints.listen(name, sender::hinted);
     }
 
     private Duration idleTime(String destination) {
@@ -264,6 +274,7 @@ final class OpenOutbox implements Outbox, WorkGate.Owner, HealthSource {
             log.warn("The outbox is closed, but its database does not answer. Some messages may be delivered again");
         } finally {
             detach();
+            hints.close();
             afterClose.run();
         }
     }

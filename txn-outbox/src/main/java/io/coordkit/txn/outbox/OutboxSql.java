@@ -6,6 +6,7 @@ import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.notify.Hint;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.util.ArrayList;
@@ -72,7 +73,8 @@ abstract class OutboxSql {
             MessageKey key,
             String trace,
             String encodedHeaders,
-            byte[] body)
+            byte[] body,
+            Hint hint)
             throws SQLException {
         List<@Nullable Object> row = new ArrayList<>(
                 Arrays.asList(id, destination, key.bytes(), trace.isEmpty() ? null : trace, body.length, body));
@@ -82,9 +84,9 @@ abstract class OutboxSql {
             row.add(encodedHeaders.getBytes(US_ASCII));
         }
         if (key.isKeyless()) {
-            sql.update(insert.statement(), row);
+            hint.update(sql, insert.statement(), row);
         } else {
-            lockAndInsert(sql, key.lockNumber(destination), insert, row);
+            lockAndInsert(sql, key.lockNumber(destination), insert, row, hint);
         }
     }
 
@@ -95,7 +97,7 @@ abstract class OutboxSql {
                 .orElseThrow();
     }
 
-    abstract void lockAndInsert(Statements sql, long lock, Insert insert, List<@Nullable Object> row)
+    abstract void lockAndInsert(Statements sql, long lock, Insert insert, List<@Nullable Object> row, Hint hint)
             throws SQLException;
 
     /** Is sent with each statement of a delivery. */
@@ -155,8 +157,10 @@ abstract class OutboxSql {
         }
 
         @Override
-        void lockAndInsert(Statements sql, long lock, Insert insert, List<@Nullable Object> row) throws SQLException {
-            sql.update(
+        void lockAndInsert(Statements sql, long lock, Insert insert, List<@Nullable Object> row, Hint hint)
+                throws SQLException {
+            hint.update(
+                    sql,
                     lockKey + insert.into() + "SELECT " + insert.values()
                             + " FROM (SELECT count(*) FROM locked) AS waited",
                     lock,
@@ -201,9 +205,10 @@ abstract class OutboxSql {
         }
 
         @Override
-        void lockAndInsert(Statements sql, long lock, Insert insert, List<@Nullable Object> row) throws SQLException {
+        void lockAndInsert(Statements sql, long lock, Insert insert, List<@Nullable Object> row, Hint hint)
+                throws SQLException {
             sql.update(lockKey, lock);
-            sql.update(insert.statement(), row);
+            hint.update(sql, insert.statement(), row);
         }
 
         @Override
@@ -230,11 +235,12 @@ abstract class OutboxSql {
         }
 
         @Override
-        void lockAndInsert(Statements sql, long lock, Insert insert, List<@Nullable Object> row) throws SQLException {
+        void lockAndInsert(Statements sql, long lock, Insert insert, List<@Nullable Object> row, Hint hint)
+                throws SQLException {
             for (int round = 0; round < MOST_ROUNDS; round++) {
                 if (sql.update("UPDATE " + keys + " SET used_ms = " + now + " WHERE key_hash = ?", lock) == 1
                         || create(sql, lock)) {
-                    sql.update(insert.statement(), row);
+                    hint.update(sql, insert.statement(), row);
                     return;
                 }
             }

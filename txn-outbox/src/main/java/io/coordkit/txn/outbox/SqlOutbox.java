@@ -11,6 +11,7 @@ import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.background.CrashSuspects;
 import io.coordkit.jdbc.internal.claims.ServiceClaims;
+import io.coordkit.jdbc.internal.notify.Hints;
 import io.coordkit.jdbc.internal.pool.ConnectionUse;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
@@ -170,11 +171,13 @@ public final class SqlOutbox {
         Outbox open(PartContext context, Runnable afterClose) {
             ApplicationFramework framework = context.framework();
             SqlClient client = new SqlClient(source, DATABASE, context);
-            OutboxTables tables = client.start(schema, (session, found) -> {
+            record Started(OutboxTables tables, Hints hints) {}
+            Started started = client.start(schema, (session, found) -> {
                 OutboxTables ensured = OutboxTables.ensure(session, found);
                 MessageSequence.require(session, ensured);
-                return ensured;
+                return new Started(ensured, Hints.open(client, session, ensured.messages()));
             });
+            OutboxTables tables = started.tables();
             SqlExecutor executor = client.sqlExecutor(ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE);
             Optional<ShareLimit> chosen = concurrency;
             SenderParts parts = new SenderParts(
@@ -195,12 +198,13 @@ public final class SqlOutbox {
             UserCodeRunner work = new UserCodeRunner(client, framework);
             OutboxTransactions transactions = new OutboxTransactions(work, tables.dialect());
             ServiceClaims claims = new ServiceClaims(tables.claims(), service, executor, client.threads(), lease);
-            OpenOutbox outbox = new OpenOutbox(tables, executor, parts, claims, transactions, inboxRetention, () -> {
-                claims.close();
-                work.release();
-                executor.release();
-                afterClose.run();
-            });
+            OpenOutbox outbox = new OpenOutbox(
+                    tables, executor, parts, claims, transactions, started.hints(), inboxRetention, () -> {
+                        claims.close();
+                        work.release();
+                        executor.release();
+                        afterClose.run();
+                    });
             executor.reserve();
             work.reserve();
             outbox.start();

@@ -14,6 +14,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -51,6 +52,9 @@ final class SagaDispatcher {
     /** The runs that were handed to a pool, and are not claimed yet. */
     private final Set<String> handedOver = ConcurrentHashMap.newKeySet();
 
+    /** Before this time, the loop looks only for signals. */
+    private final AtomicLong nextScan = new AtomicLong(System.nanoTime());
+
     /** When a saga was last stored in a transaction whose commit this process cannot see. */
     private volatile long lastHint;
 
@@ -83,23 +87,34 @@ final class SagaDispatcher {
     }
 
     void wake() {
+        scanIn(Duration.ZERO);
+    }
+
+    /** Another process has sent a signal. All processes with its definition hear that, so each reads only the signals. */
+    void hinted() {
         loop.wakeIn(Duration.ZERO);
+    }
+
+    private void scanIn(Duration delay) {
+        long wanted = System.nanoTime() + delay.toNanos();
+        nextScan.updateAndGet(before -> wanted - before < 0 ? wanted : before);
+        loop.wakeIn(delay);
     }
 
     /** Call this when a saga begins to wait. The usual scans find it in time if it waits for longer than their interval. */
     void wakeIn(long millis) {
-        loop.wakeIn(Duration.ofMillis(Math.min(millis, interval.toMillis())));
+        scanIn(Duration.ofMillis(Math.min(millis, interval.toMillis())));
     }
 
     /** Scans after pauses that double, until they are as long as the usual interval. */
     void expectCommit() {
         lastHint = System.nanoTime();
-        loop.wakeIn(FIRST_LOOK);
+        scanIn(FIRST_LOOK);
     }
 
     void expectSignal() {
         expectCommit();
-        loop.wakeIn(FIRST_LOOK_FOR_SIGNAL);
+        scanIn(FIRST_LOOK_FOR_SIGNAL);
     }
 
     /** Call this after the commit of a signal, with its saga if that was waiting. The saga then needs no scan. */
@@ -125,8 +140,14 @@ final class SagaDispatcher {
             return;
         }
         long now = System.nanoTime();
+        long left = nextScan.getAndUpdate(due -> due - now <= 0 ? now + interval.toNanos() : due) - now;
         if (signals.scan(saga -> handOver(saga, false))) {
             wake();
+        }
+        if (left > 0) {
+            loop.pause(SHORTEST_PAUSE);
+            loop.wakeIn(Duration.ofNanos(left));
+            return;
         }
         if (now - lastOrphanScan >= interval.toNanos() / 2) {
             lastOrphanScan = now;
@@ -149,7 +170,7 @@ final class SagaDispatcher {
         loop.pause(SHORTEST_PAUSE);
         long sinceHint = now - lastHint;
         if (sinceHint < interval.toNanos()) {
-            loop.wakeIn(Duration.ofNanos(Math.max(sinceHint, FIRST_LOOK.toNanos())));
+            scanIn(Duration.ofNanos(Math.max(sinceHint, FIRST_LOOK.toNanos())));
         }
     }
 

@@ -11,6 +11,7 @@ import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Remedy;
 import io.coordkit.jdbc.internal.background.BackgroundLoop;
 import io.coordkit.jdbc.internal.background.CrashSuspects;
+import io.coordkit.jdbc.internal.notify.Hint;
 import io.coordkit.jdbc.internal.runner.CallerTransactions;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.observe.CoordObserver;
@@ -156,10 +157,21 @@ final class SagaEngine {
                     return true;
                 });
                 added.forEach(plan -> plans.put(plan.key(), plan));
+                added.stream()
+                        .filter(plan -> plan.steps().entries().stream().anyMatch(StepList.Entry::isSignal))
+                        .forEach(plan -> store.hints().listen(plan.key(), dispatcher::hinted));
             }
         } finally {
             leaseLock.unlock();
         }
+    }
+
+    /** Returns the hint for a signal to this saga. Other processes need none if this one can continue the saga. */
+    Hint hintFor(SagaRow saga) {
+        String plan = saga.start.plan();
+        return plans.containsKey(plan) && isRunning()
+                ? Hint.NONE
+                : store.hints().forQueue(plan);
     }
 
     /** Stores a change of the owner, and returns it. Empty if this process has lost the saga. */
@@ -226,6 +238,7 @@ final class SagaEngine {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+        store.hints().close();
         BoundedClose.run(store.client().threads(), "sagas", CLOSE_WAIT, this::leave);
         return true;
     }

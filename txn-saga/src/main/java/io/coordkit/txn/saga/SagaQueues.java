@@ -174,6 +174,11 @@ final class SagaQueues {
         return table + (dialect.kind() == DatabaseKind.MYSQL ? " FORCE INDEX (PRIMARY)" : "");
     }
 
+    /** Whether an update by the primary key leaves a row unlocked that fails the rest of its condition. */
+    static boolean locksOnlyChangedRows(Dialect dialect) {
+        return dialect.kind() == DatabaseKind.POSTGRESQL;
+    }
+
     /** Deletes one batch of the sagas whose retention is over, and returns their number. */
     int purge(Statements sql, Duration retention, WaitTable waits) throws SQLException {
         int deleted = new OldRows(table, List.of("id"), olderIn(FORGOTTEN), List.of(retention.toMillis()))

@@ -14,6 +14,7 @@ import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.jdbc.internal.SqlSession;
 import io.coordkit.jdbc.internal.claims.ServiceClaims;
+import io.coordkit.jdbc.internal.notify.Hints;
 import io.coordkit.jdbc.internal.pool.ConnectionUse;
 import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import java.sql.SQLException;
@@ -33,7 +34,8 @@ record SagaStore(
         WaitTable waits,
         ProcessTable processes,
         ServiceClaims.Part claims,
-        QualifiedTable table) {
+        QualifiedTable table,
+        Hints hints) {
     static final String DATABASE = "The database of the sagas";
 
     private static final SqlRetryPolicy AFTER_CONTENTION = SqlRetryPolicy.afterContention(Duration.ofSeconds(5));
@@ -65,7 +67,8 @@ record SagaStore(
                             "coordkit.sagas.other-services",
                             tables.beside(sagas).open(sql, "coordkit_saga_claim", SqlSagas.class),
                             found.hasOriginMark()),
-                    sagas);
+                    sagas,
+                    Hints.open(client, sql, sagas));
         };
         return creates ? client.start(schema, start) : client.inspect(schema, start);
     }

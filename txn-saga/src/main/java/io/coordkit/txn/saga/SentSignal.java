@@ -1,6 +1,7 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.notify.Hint;
 import io.coordkit.saga.SagaSignal;
 import io.coordkit.saga.SignalOutcome;
 import io.coordkit.saga.internal.SagaNames;
@@ -26,6 +27,8 @@ final class SentSignal {
 
     /** The saga, if it was waiting for just this signal. */
     private volatile SagaQueues.@Nullable Candidate waiter;
+
+    private volatile Hint hint = Hint.NONE;
 
     <V> SentSignal(SagaEngine engine, String id, SagaSignal<V> signal, V value) {
         engine.requireOpen();
@@ -90,26 +93,40 @@ final class SentSignal {
 
     private SignalOutcome store(Statements sql, SagaRow saga, int step) throws SQLException {
         WaitTable waits = engine.store.waits();
-        Optional<WaitSlot> slot = waits.find(sql, saga, step, false); // a repeat needs no lock
+        boolean isEarly = saga.isGoingForward()
+                && saga.start.steps().get(step).waiting() == StepList.Waiting.BARE_SIGNAL
+                && saga.canAbortBefore(step);
+        // A repeat must take no lock. Where the update would take one, a query comes first.
+        if (saga.isGoingForward()
+                && !isEarly
+                && SagaQueues.locksOnlyChangedRows(sql.dialect())
+                && fill(sql, saga, step)) {
+            return SignalOutcome.ACCEPTED;
+        }
+        Optional<WaitSlot> slot = waits.find(sql, saga, step, false);
         if (slot.filter(WaitSlot::isOpen).isPresent()) {
             if (!saga.isGoingForward()) {
                 // Another sender may have seen the saga before its abort. Only the slot can decide between the two.
                 if (waits.close(sql, saga, step)) {
                     return SignalOutcome.TOO_LATE;
                 }
-            } else if (saga.start.steps().get(step).waiting() == StepList.Waiting.BARE_SIGNAL
-                    && saga.canAbortBefore(step)) {
+            } else if (isEarly) {
                 return SignalOutcome.TOO_EARLY;
-            } else if (waits.fill(sql, saga, step, value.bytes)) {
-                waiter = saga.stepNo == step && !saga.isOwned() && saga.attention.takesSignals()
-                        ? new SagaQueues.Candidate(id, saga.start.run(), saga.epoch, saga.start.plan(), step, "", 0)
-                        : null;
+            } else if (fill(sql, saga, step)) {
                 return SignalOutcome.ACCEPTED;
             }
             slot = waits.find(sql, saga, step, true);
         }
         return slot.map(first -> compare(saga, first))
                 .orElse(SignalOutcome.NO_SUCH_SAGA); // the purge deletes the slots first
+    }
+
+    private boolean fill(Statements sql, SagaRow saga, int step) throws SQLException {
+        hint = engine.hintFor(saga);
+        waiter = saga.stepNo == step && !saga.isOwned() && saga.attention.takesSignals()
+                ? new SagaQueues.Candidate(id, saga.start.run(), saga.epoch, saga.start.plan(), step, "", 0)
+                : null;
+        return engine.store.waits().fill(sql, saga, step, value.bytes, hint);
     }
 
     private SignalOutcome compare(SagaRow saga, WaitSlot slot) {
@@ -134,6 +151,7 @@ final class SentSignal {
 
     /** Call this after the commit of an accepted signal. It only saves time, because scans find the signal too. */
     void wakeSaga() {
+        hint.committed();
         engine.dispatcher.signalled(waiter);
     }
 

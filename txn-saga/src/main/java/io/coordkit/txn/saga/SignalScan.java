@@ -17,7 +17,7 @@ record SignalScan(SagaEngine engine, SagaStore store) {
         List<String> queues = engine.plans.values().stream()
                 .flatMap(plan -> plan.steps().waits().stream()
                         .filter(step -> plan.steps().get(step).isSignal()
-                                && plan.pools().get(step).hasRoom())
+                                && hasRoom(plan.pools().get(step)))
                         .map(step -> SagaQueues.waiting(plan.key(), step)))
                 .toList();
         if (queues.isEmpty()) {
@@ -39,6 +39,15 @@ record SignalScan(SagaEngine engine, SagaStore store) {
             });
         }
         return news.size() >= WaitTable.PAGE;
+    }
+
+    /** A full pool asks for another scan when it has room again. */
+    private static boolean hasRoom(StepPool pool) {
+        boolean hasRoom = pool.hasRoom();
+        if (!hasRoom) {
+            pool.callWhenFree();
+        }
+        return hasRoom;
     }
 
     /** Lets a claim also leave a signal step, which saves a commit. All unusual cases are left to the task. */

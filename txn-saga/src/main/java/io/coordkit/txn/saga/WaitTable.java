@@ -6,6 +6,7 @@ import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.SqlSession;
+import io.coordkit.jdbc.internal.notify.Hint;
 import io.coordkit.txn.Payload;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -112,10 +113,11 @@ final class WaitTable {
     }
 
     /** Stores a signal of the application, unless the slot is no longer open. */
-    boolean fill(Statements sql, SagaRow saga, int step, byte[] value) throws SQLException {
+    boolean fill(Statements sql, SagaRow saga, int step, byte[] value, Hint hint) throws SQLException {
         String update = "UPDATE " + table + " SET state = 1, payload = ?, sent_ms = " + now + ", queue = ?" + ONE
                 + " AND state = 0";
-        return sql.update(update, value, SagaQueues.waiting(saga.start.plan(), step), saga.start.run(), step) == 1;
+        return hint.update(sql, update, value, SagaQueues.waiting(saga.start.plan(), step), saga.start.run(), step)
+                == 1;
     }
 
     /** Closes the slot for a sender, unless it is no longer open. */

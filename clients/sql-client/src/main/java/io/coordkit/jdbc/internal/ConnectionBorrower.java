@@ -160,7 +160,7 @@ public final class ConnectionBorrower {
     }
 
     /** Whether the data source is a pool without a wrapper, so that its connections are the same for every thread. */
-    private boolean isBarePool() {
+    boolean isBarePool() {
         return source instanceof OwnSource
                 || knownPool().filter(pool -> pool.isExactly(source)).isPresent();
     }

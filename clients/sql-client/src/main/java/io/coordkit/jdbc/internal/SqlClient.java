@@ -173,6 +173,16 @@ public final class SqlClient {
         return connections.source();
     }
 
+    /** The beginning of messages. */
+    public String database() {
+        return database;
+    }
+
+    /** Whether a connection of one client also serves the other. A wrapper may prepare it for the tenant of one kit. */
+    public boolean sharesConnectionsWith(SqlClient other) {
+        return source() == other.source() && (part.kit() == other.part.kit() || connections.isBarePool());
+    }
+
     /** The framework that the data source brings. It runs the transactions, in place of any other. */
     public Optional<ApplicationFramework> framework() {
         return connections.framework();

@@ -247,9 +247,9 @@ public final class SqlExecutor {
         BudgetPermit.takesLock(budget());
     }
 
-    /** The number of connections that are borrowed from the application's pool; 0 if that is unknown. */
+    /** The number of connections that are borrowed from the application's pool, except by listeners; 0 if unknown. */
     public int connectionsInUse() {
-        return connections.knownPool().map(KnownPool::inUse).orElse(0);
+        return connections.account().map(PoolAccount::inUse).orElse(0);
     }
 
     /** Offers the connection of a session of any executor, when that session ends. Only renewals may want it. */

@@ -204,6 +204,11 @@ public final class KnownPool {
         return Math.max(0, size.getAsInt());
     }
 
+    /** Whether the pool tells how many connections are borrowed. */
+    public boolean showsLoad() {
+        return !kind.equals(OTHER) && !ask("getConfiguration.metricsEnabled").equals(Optional.of(false));
+    }
+
     /** Whether a borrower would have to wait. */
     public boolean isExhausted() {
         int most = size();
@@ -242,7 +247,7 @@ public final class KnownPool {
         }
     }
 
-    boolean isClosed() {
+    public boolean isClosed() {
         try {
             return Boolean.TRUE.equals(pool.call(kind.closed()));
         } catch (ReflectiveOperationException e) {

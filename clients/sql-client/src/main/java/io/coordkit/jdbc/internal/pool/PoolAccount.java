@@ -22,6 +22,9 @@ public final class PoolAccount implements PoolLoad {
     /** The connections that renewals keep although the pool is too small for {@link SpareConnections}. */
     private final AtomicInteger keptByRenewals = new AtomicInteger();
 
+    /** The connections that listen for notifications. They go back when others need them, so they lower no budget. */
+    private final AtomicInteger listeners = new AtomicInteger();
+
     private final AtomicBoolean hasWarnedOfJta = new AtomicBoolean();
     private final KnownPool pool;
 
@@ -63,6 +66,10 @@ public final class PoolAccount implements PoolLoad {
         return keptByRenewals;
     }
 
+    public AtomicInteger listeners() {
+        return listeners;
+    }
+
     public void noteHookedStep() {
         hasHookedSteps = true;
     }
@@ -89,7 +96,7 @@ public final class PoolAccount implements PoolLoad {
 
     @Override
     public int inUse() {
-        return pool.inUse();
+        return Math.max(0, pool.inUse() - listeners.get());
     }
 
     @Override
