@@ -41,9 +41,13 @@ final class Bank implements AutoCloseable {
 
     /** Creates the accounts in an empty database. */
     static Bank create(String url) throws SQLException {
+        return create(url, CONNECTIONS);
+    }
+
+    static Bank create(String url, int connections) throws SQLException {
         HikariConfig config = new HikariConfig();
         config.setJdbcUrl(url);
-        config.setMaximumPoolSize(CONNECTIONS);
+        config.setMaximumPoolSize(connections);
         Bank bank = new Bank(new HikariDataSource(config));
         bank.execute("CREATE TABLE account (id INT PRIMARY KEY, balance BIGINT, frozen BIGINT)");
         bank.execute(IntStream.range(0, ACCOUNTS)
@@ -106,6 +110,10 @@ final class Bank implements AutoCloseable {
     }
 
     void commit(Transaction transaction) throws SQLException {
+        commit(pool, transaction);
+    }
+
+    static void commit(DataSource pool, Transaction transaction) throws SQLException {
         try (Connection connection = pool.getConnection()) {
             connection.setAutoCommit(false);
             transaction.run(connection);

@@ -103,8 +103,14 @@ public final class Benchmarks {
         if (isNamed(chosen, "SagaTable")) {
             show(tables, SagaTable.measure()::print);
         }
-        if (isNamed(chosen, "SignalTable")) {
-            show(tables, SignalTable.measure()::print);
+        if (isNamed(chosen, "SignalTable.OneProcess")) {
+            show(tables, SignalTable.inOneProcess()::print);
+        }
+        if (isNamed(chosen, "SignalTable.Receivers")) {
+            show(tables, SignalTable.withReceivers()::print);
+        }
+        if (isNamed(chosen, "SignalTable.Commits")) {
+            show(tables, HintCostTable.measure()::print);
         }
         if (isNamed(chosen, "MessageTable")) {
             show(tables, MessageTable.measure()::print);

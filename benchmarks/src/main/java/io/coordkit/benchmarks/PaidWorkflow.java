@@ -15,6 +15,7 @@ import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import javax.sql.DataSource;
 
 /** The {@link PaidSaga} as a workflow of DBOS Transact, with {@code recv} and a transactional step. Thread-safe. */
 final class PaidWorkflow implements SignalTable.Receiver, AutoCloseable {
@@ -49,13 +50,16 @@ final class PaidWorkflow implements SignalTable.Receiver, AutoCloseable {
         }
     }
 
-    /** @param atNextStep gets the workflow's id when the step after the message begins */
-    PaidWorkflow(Bank bank, Consumer<String> atNextStep) {
-        this.dbos = new DBOS(DBOSConfig.defaults("bank").withAppVersion("1").withDataSource(bank.pool()));
+    /**
+     * @param ofClient the pool of {@link #sendByClient}
+     * @param atNextStep gets the workflow's id when the step after the message begins
+     */
+    PaidWorkflow(DataSource pool, DataSource ofClient, Consumer<String> atNextStep) {
+        this.dbos = new DBOS(DBOSConfig.defaults("bank").withAppVersion("1").withDataSource(pool));
         this.checkouts = dbos.registerProxy(
-                Checkouts.class, new Steps(dbos, new JdbcStepFactory(dbos, bank.pool()), receiving::add, atNextStep));
+                Checkouts.class, new Steps(dbos, new JdbcStepFactory(dbos, pool), receiving::add, atNextStep));
         dbos.launch();
-        this.client = new DBOSClient(bank.pool());
+        this.client = new DBOSClient(ofClient);
     }
 
     @Override

@@ -65,7 +65,7 @@ final class ReadmeTable {
                     "Signal",
                     "From a signal of another process to the saga's next step",
                     "DBOS Transact",
-                    twice(SignalTable::fromAnotherProcess, 5)),
+                    twice(SignalTable::fromAnotherProcess, 15)),
             new Row(
                     "Messages",
                     "Messages without keys on PostgreSQL, 16 threads",

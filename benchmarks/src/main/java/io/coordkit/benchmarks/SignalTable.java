@@ -1,7 +1,10 @@
 package io.coordkit.benchmarks;
 
+import io.coordkit.outbox.Outbox;
 import io.coordkit.saga.Sagas;
 import io.coordkit.testkit.server.SqlServer;
+import io.coordkit.txn.Codec;
+import io.coordkit.txn.outbox.SqlOutbox;
 import io.coordkit.txn.saga.SqlSagas;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -15,13 +18,14 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import javax.sql.DataSource;
 
 /**
  * Compares the time from a signal to the next step in Coordkit and in DBOS Transact. Both have their defaults, and use
- * the same PostgreSQL database and the same pool.
+ * the same PostgreSQL database.
  *
  * <p>The sender does not wait for the step before it sends the next signal. Otherwise each signal would come just after
- * a poll.
+ * a scan.
  */
 final class SignalTable {
     private static final int SIGNALS = 50;
@@ -57,66 +61,123 @@ final class SignalTable {
         }
     }
 
-    /** Takes three minutes. */
-    static SignalTable measure() throws Exception {
+    /** The sender has registered the saga or workflow, and shares its pool. Takes two minutes. */
+    static SignalTable inOneProcess() throws Exception {
         SignalTable table = new SignalTable();
         try (SqlServer server = Database.POSTGRESQL.start();
                 Bank bank = Bank.create(server.createDatabase("bank"));
                 Sagas sagas = SqlSagas.builder(bank.pool()).open();
-                Sagas unregistered = SqlSagas.builder(bank.pool()).open();
-                PaidWorkflow dbos = new PaidWorkflow(bank, table::stepBegins)) {
+                PaidWorkflow dbos = new PaidWorkflow(bank.pool(), bank.pool(), table::stepBegins)) {
             PaidSaga saga = new PaidSaga(sagas, table::stepBegins);
-            Sender inTransaction =
-                    id -> bank.commit(connection -> sagas.signal(connection, id, PaidSaga.PAID, PaidSaga.PAYMENT));
-            // A signal in a transaction causes scans for another second. The way without the definition must not follow
-            // it.
             List<Way> ways = List.of(
-                    new Way("Coordkit, signal(connection)", saga, inTransaction),
+                    new Way("Coordkit, signal(connection)", saga, inTransaction(bank.pool(), sagas)),
                     new Way("Coordkit, signal", saga, through(sagas)),
-                    new Way("DBOS, send", dbos, dbos::send),
-                    new Way("Coordkit, signal without the definition", saga, through(unregistered)),
-                    new Way("DBOS, DBOSClient.send", dbos, dbos::sendByClient));
-            table.warmUp(bank, ways.subList(0, 3), WARM_UP);
-            for (int round = 0; round < Rounds.ROUNDS; round++) {
-                for (Way way : ways) {
-                    table.run(
-                            bank,
-                            way,
-                            SIGNALS,
-                            MEAN_PAUSE,
-                            table.results.computeIfAbsent(way.name(), name -> new Times()));
-                }
-            }
+                    new Way("DBOS, send", dbos, dbos::send));
+            table.warmUp(bank, ways, WARM_UP);
+            table.record(bank, ways, SIGNALS);
             bank.checkBalances(table.signals);
         }
         return table;
     }
 
-    /**
-     * Compares the senders that reach the receiver only through the database. Coordkit finds their signals at a poll, so
-     * the time of a turn depends on when it begins. Its turns therefore send for a second, the poll's interval.
-     */
+    /** Another process sends signals and messages to 1 receiver, and then to 16. Takes two minutes. */
+    static SignalTable withReceivers() throws Exception {
+        SignalTable table = new SignalTable();
+        try (SqlServer server = Database.POSTGRESQL.start()) {
+            for (int receivers : List.of(1, 16)) {
+                String url = server.createDatabase("bank_" + receivers);
+                try (Bank bank = Bank.create(url, 1);
+                        DefaultPools pools = new DefaultPools(url)) {
+                    table.signals = 0;
+                    List<Way> ways = table.waysTo(receivers, pools);
+                    table.warmUp(bank, ways, WARM_UP.dividedBy(receivers == 1 ? 2 : 8));
+                    table.record(bank, ways, SIGNALS / 5);
+                    bank.checkBalances(table.signals);
+                }
+            }
+        }
+        return table;
+    }
+
+    private List<Way> waysTo(int receivers, DefaultPools pools) {
+        List<PaidSaga> sagas = new ArrayList<>();
+        for (int i = 0; i < receivers; i++) {
+            DataSource pool = pools.open();
+            sagas.add(new PaidSaga(sagasOn(pool, pools), this::stepBegins));
+            outboxOn(pool, pools).deliverTo("mail", message -> stepBegins(message.read(Codec.text())));
+        }
+        DataSource pool = pools.open();
+        Sagas sender = sagasOn(pool, pools);
+        Outbox outbox = outboxOn(pool, pools);
+        Sender ofMessages = id -> outbox.inTransaction(connection -> {
+            Bank.update(connection, Bank.CREDIT, Bank.anyAccount());
+            return outbox.send(connection, "mail", null, Codec.text(), id);
+        });
+        return List.of(
+                new Way("signal, to " + receivers, sagas.get(0), through(sender)),
+                new Way("signal(connection), to " + receivers, sagas.get(0), inTransaction(pool, sender)),
+                new Way("message, to " + receivers, new Mailbox(), ofMessages));
+    }
+
+    /** A destination needs no start, and its call is the end. */
+    private static final class Mailbox implements Receiver {
+        @Override
+        public void start(String id) {}
+
+        @Override
+        public void awaitWaiting(String id) {}
+
+        @Override
+        public void awaitEnd(String id) {}
+    }
+
+    private static Sagas sagasOn(DataSource pool, DefaultPools pools) {
+        Sagas sagas = SqlSagas.builder(pool).open();
+        pools.closeFirst(sagas::close);
+        return sagas;
+    }
+
+    private static Outbox outboxOn(DataSource pool, DefaultPools pools) {
+        Outbox outbox = SqlOutbox.builder(pool).open();
+        pools.closeFirst(outbox::close);
+        return outbox;
+    }
+
+    /** Compares the senders that reach the receiver only through the database. Each of the four has a pool of 10. */
     static Comparison fromAnotherProcess(Network network, Duration warmUp) throws Exception {
         SignalTable table = new SignalTable();
-        try (SqlServer server = Database.POSTGRESQL.start();
-                Bank bank = Bank.create(network.createDatabase(server, "bank"));
-                Sagas sagas = SqlSagas.builder(bank.pool()).open();
-                Sagas unregistered = SqlSagas.builder(bank.pool()).open();
-                PaidWorkflow dbos = new PaidWorkflow(bank, table::stepBegins)) {
-            PaidSaga saga = new PaidSaga(sagas, table::stepBegins);
-            Way ours = new Way("Coordkit", saga, through(unregistered));
-            Way peers = new Way("DBOS", dbos, dbos::sendByClient);
-            List<Way> withoutPolls = List.of(new Way("Coordkit", saga, through(sagas)), peers);
-            table.warmUp(bank, withoutPolls, Rounds.scaled(warmUp));
-            List<Double> ourMedians = new ArrayList<>();
-            List<Double> peersMedians = new ArrayList<>();
-            for (int round = 0; round < Rounds.ROUNDS; round++) {
-                ourMedians.add(table.median(bank, ours, SIGNALS / 2));
-                peersMedians.add(table.median(bank, peers, SIGNALS / 5));
+        try (SqlServer server = Database.POSTGRESQL.start()) {
+            String url = network.createDatabase(server, "bank");
+            try (Bank bank = Bank.create(url, 1);
+                    DefaultPools pools = new DefaultPools(url);
+                    PaidWorkflow dbos = new PaidWorkflow(pools.open(), pools.open(), table::stepBegins);
+                    Sagas sagas = SqlSagas.builder(pools.open()).open();
+                    Sagas unregistered = SqlSagas.builder(pools.open()).open()) {
+                Way ours = new Way("Coordkit", new PaidSaga(sagas, table::stepBegins), through(unregistered));
+                Way peers = new Way("DBOS", dbos, dbos::sendByClient);
+                table.warmUp(bank, List.of(ours, peers), Rounds.scaled(warmUp));
+                List<Double> ourMedians = new ArrayList<>();
+                List<Double> peersMedians = new ArrayList<>();
+                for (int round = 0; round < Rounds.ROUNDS; round++) {
+                    ourMedians.add(table.median(bank, ours, SIGNALS / 4));
+                    peersMedians.add(table.median(bank, peers, SIGNALS / 4));
+                }
+                bank.checkBalances(table.signals);
+                return Comparison.ofTimes(ourMedians, peersMedians);
             }
-            bank.checkBalances(table.signals);
-            return Comparison.ofTimes(ourMedians, peersMedians);
         }
+    }
+
+    private void record(Bank bank, List<Way> ways, int count) throws Exception {
+        for (int round = 0; round < Rounds.ROUNDS; round++) {
+            for (Way way : ways) {
+                run(bank, way, count, MEAN_PAUSE, results.computeIfAbsent(way.name(), name -> new Times()));
+            }
+        }
+    }
+
+    private static Sender inTransaction(DataSource pool, Sagas sagas) {
+        return id -> Bank.commit(pool, connection -> sagas.signal(connection, id, PaidSaga.PAID, PaidSaga.PAYMENT));
     }
 
     private double median(Bank bank, Way way, int count) throws Exception {
