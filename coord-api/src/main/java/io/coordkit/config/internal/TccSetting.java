@@ -23,7 +23,8 @@ public final class TccSetting {
     public static final Setting<String> PARTICIPANTS = TABLE.text("participants.<name>", "URI")
             .range("`http://host:port/path`, `https://host:port/path`, `grpc://host:port`, `grpcs://host:port`,"
                     + " or a gRPC scheme with a gRPC target")
-            .help("A [remote participant](../guides/other-services.md). It needs the module `txn-http` or `txn-grpc`.");
+            .help("A [remote participant](../guides/other-services.md). It needs the module `txn-http` or `txn-grpc`."
+                    + " Add `?balance=true` to [balance gRPC calls](../production/go-live.md#load-balancing).");
     public static final Setting<String> SECRET = TABLE.text("endpoints.secret")
             .unset("none: open access")
             .range("16 to 256 printable ASCII characters without spaces")

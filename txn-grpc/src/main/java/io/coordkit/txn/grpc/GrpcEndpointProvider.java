@@ -21,6 +21,7 @@ import io.grpc.ChannelCredentials;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.ManagedChannelProvider.ProviderNotFoundException;
 import io.grpc.TlsChannelCredentials;
 import java.io.File;
@@ -32,6 +33,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
@@ -45,6 +47,11 @@ import java.util.regex.Pattern;
  *       {@code grpcs:dns:///inventory.example.org:443}
  * </ul>
  *
+ * <p>An endpoint sends all calls through one connection, and so to one instance of the service. If the URI ends in
+ * {@code ?balance=true}, the endpoint spreads its calls over all addresses of the host, and over the instances behind
+ * each address. The calls of one branch stay with one instance while it answers. Of gRPC's targets, only {@code dns:}
+ * has this parameter.
+ *
  * <p>These settings are the same for all endpoints:
  *
  * <ul>
@@ -56,6 +63,7 @@ import java.util.regex.Pattern;
  */
 public final class GrpcEndpointProvider implements BranchEndpointProvider, TransportProvider {
     private static final String ENCRYPTED = "grpcs";
+    private static final Pattern BALANCE = Pattern.compile("(grpcs?:(?://|dns:)[^?]*)\\?balance=(true|false)");
     private static final Pattern OLDER_KEY = Pattern.compile("BEGIN [A-Z]+ PRIVATE KEY");
     private static final String FORMS = "grpc://host:port, grpcs://host:port for TLS, or either scheme with a target of"
             + " gRPC, such as grpcs:dns:///host:port";
@@ -76,14 +84,18 @@ public final class GrpcEndpointProvider implements BranchEndpointProvider, Trans
                 () -> GrpcEndpoint.onOwnChannel(channel(uri, settings), access, CallLimit.exactly(callTimeout)));
     }
 
-    /** The coordinator never blocks when it handles an answer, so answers need not be passed to another thread. */
     static ManagedChannel channel(URI uri, Settings settings) {
+        Matcher balance = BALANCE.matcher(uri.toString());
+        return balance.matches()
+                ? channel(URI.create(balance.group(1)), settings, Boolean.parseBoolean(balance.group(2)))
+                : channel(uri, settings, false);
+    }
+
+    private static ManagedChannel channel(URI uri, Settings settings, boolean balanced) {
         if (uri.isOpaque() && uri.getRawSchemeSpecificPart().contains(":/")) {
             String target = uri.getSchemeSpecificPart();
             try {
-                return Grpc.newChannelBuilder(target, credentials(uri, settings))
-                        .directExecutor()
-                        .build();
+                return build(Grpc.newChannelBuilder(target, credentials(uri, settings)), balanced);
             } catch (IllegalArgumentException | ProviderNotFoundException e) {
                 throw new ConfigurationException("gRPC does not support targets that begin with '"
                         + target.substring(0, target.indexOf(':')) + ":'; a participant URI must be " + FORMS);
@@ -92,7 +104,7 @@ public final class GrpcEndpointProvider implements BranchEndpointProvider, Trans
         if (uri.getRawUserInfo() != null || uri.getRawQuery() != null || uri.getRawFragment() != null) {
             // The message leaves these parts out, because they may contain a secret.
             throw new ConfigurationException("Participant URI must be " + FORMS + ", without user info, query and"
-                    + " fragment. Correct the URI for " + uri.getHost() + ":" + uri.getPort()
+                    + " fragment, apart from ?balance=true. Correct the URI for " + uri.getHost() + ":" + uri.getPort()
                     + ", and put the secret into " + settings.fullKey("secret"));
         }
         boolean bare = uri.getRawPath() == null || uri.getRawPath().isEmpty();
@@ -100,9 +112,14 @@ public final class GrpcEndpointProvider implements BranchEndpointProvider, Trans
             throw new ConfigurationException(
                     "Participant URI must be " + FORMS + ", was '" + LogText.excerpt(uri) + "'");
         }
-        return Grpc.newChannelBuilderForAddress(uri.getHost(), uri.getPort(), credentials(uri, settings))
-                .directExecutor()
-                .build();
+        return build(
+                Grpc.newChannelBuilderForAddress(uri.getHost(), uri.getPort(), credentials(uri, settings)), balanced);
+    }
+
+    /** The coordinator never blocks when it handles an answer, so answers need not be passed to another thread. */
+    private static ManagedChannel build(ManagedChannelBuilder<?> builder, boolean balanced) {
+        builder.directExecutor();
+        return balanced ? new BalancedChannel(builder) : builder.build();
     }
 
     /** Reads the settings for TLS only if the URI needs them. So settings without an effect are reported as unused. */

@@ -18,6 +18,7 @@ import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.spi.TxnOrigin;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.TccCoordinator;
+import io.grpc.ManagedChannel;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -72,9 +73,15 @@ class GrpcInquiryTest {
         InquiryEndpoint answers = inquiry -> CompletableFuture.completedStage(new InquiryReply.Confirm(5));
         try (Loopback first = new Loopback(GrpcInquiries.service(Map.of("orders", hangs), Access.open()));
                 Loopback second = new Loopback(GrpcInquiries.service(Map.of("orders", answers), Access.open()));
-                TwoAddresses both = new TwoAddresses(first.port(), second.port())) {
-            InquiryEndpoint client = GrpcInquiries.endpoint(both.channel(), Access.open());
-            await("it is answered, if it asks again", () -> isAnswered(client));
+                LoopbackName both = new LoopbackName(first.port(), second.port())) {
+            ManagedChannel channel =
+                    both.channel().defaultLoadBalancingPolicy("round_robin").build();
+            try {
+                InquiryEndpoint client = GrpcInquiries.endpoint(channel, Access.open());
+                await("it is answered, if it asks again", () -> isAnswered(client));
+            } finally {
+                channel.shutdownNow();
+            }
         }
     }
 

@@ -3,7 +3,7 @@ package io.coordkit.txn.grpc;
 import io.grpc.EquivalentAddressGroup;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
-import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
 import io.grpc.NameResolver;
 import io.grpc.NameResolverProvider;
 import io.grpc.NameResolverRegistry;
@@ -15,31 +15,36 @@ import java.net.URI;
 import java.util.Collection;
 import java.util.List;
 import java.util.Set;
-import java.util.stream.Stream;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.Nullable;
 
-/** A channel to a name that stands for two servers on loopback, used in turn. */
-final class TwoAddresses extends NameResolverProvider implements AutoCloseable {
-    private static final String SCHEME = "two";
+/** A name that stands for servers on loopback. Like DNS, it tells no channel when its addresses change. */
+final class LoopbackName extends NameResolverProvider implements AutoCloseable {
+    private final String scheme = "name-" + UUID.randomUUID();
+    private volatile List<EquivalentAddressGroup> addresses = List.of();
 
-    private final List<EquivalentAddressGroup> addresses;
-    private final ManagedChannel channel;
-
-    TwoAddresses(int first, int second) {
-        addresses = Stream.of(first, second)
-                .map(port -> new EquivalentAddressGroup(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)))
-                .toList();
+    LoopbackName(int... ports) {
+        resolveTo(ports);
         NameResolverRegistry.getDefaultRegistry().register(this);
-        channel = Grpc.newChannelBuilder(SCHEME + ":///", InsecureChannelCredentials.create())
-                .defaultLoadBalancingPolicy("round_robin")
-                .build();
     }
 
-    ManagedChannel channel() {
-        return channel;
+    void resolveTo(int... ports) {
+        addresses = IntStream.of(ports)
+                .mapToObj(port ->
+                        new EquivalentAddressGroup(new InetSocketAddress(InetAddress.getLoopbackAddress(), port)))
+                .toList();
+    }
+
+    ManagedChannelBuilder<?> channel() {
+        return Grpc.newChannelBuilder(scheme + ":///", InsecureChannelCredentials.create());
     }
 
     @Override
-    public NameResolver newNameResolver(URI target, NameResolver.Args args) {
+    public @Nullable NameResolver newNameResolver(URI target, NameResolver.Args args) {
+        if (!scheme.equals(target.getScheme())) {
+            return null;
+        }
         return new NameResolver() {
             @Override
             public String getServiceAuthority() {
@@ -72,17 +77,16 @@ final class TwoAddresses extends NameResolverProvider implements AutoCloseable {
 
     @Override
     protected int priority() {
-        return 5;
+        return 0;
     }
 
     @Override
     public String getDefaultScheme() {
-        return SCHEME;
+        return scheme;
     }
 
     @Override
     public void close() {
-        channel.shutdownNow();
         NameResolverRegistry.getDefaultRegistry().deregister(this);
     }
 }

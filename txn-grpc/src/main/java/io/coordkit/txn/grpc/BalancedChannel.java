@@ -1,0 +1,116 @@
+package io.coordkit.txn.grpc;
+
+import io.grpc.CallOptions;
+import io.grpc.ClientCall;
+import io.grpc.ConnectivityState;
+import io.grpc.LoadBalancer;
+import io.grpc.LoadBalancerProvider;
+import io.grpc.LoadBalancerRegistry;
+import io.grpc.ManagedChannel;
+import io.grpc.ManagedChannelBuilder;
+import io.grpc.MethodDescriptor;
+import io.grpc.NameResolver;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+
+/** The channel of a URI with {@code ?balance=true}. Its load balancer is a {@link ConnectionBalancer}. Thread-safe. */
+final class BalancedChannel extends ManagedChannel {
+    private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
+    private static final NameResolver.Args.Key<BalancedChannel> OWNER = NameResolver.Args.Key.create("coordkit-owner");
+    private static final Policy POLICY = new Policy();
+
+    private final LongSupplier ticker;
+    private final Duration probeTimeout;
+    private final ManagedChannel channel;
+
+    BalancedChannel(ManagedChannelBuilder<?> builder) {
+        this(builder, System::nanoTime, PROBE_TIMEOUT);
+    }
+
+    /** gRPC finds a load balancer only by name, in its registry. It creates the balancer at the first call. */
+    BalancedChannel(ManagedChannelBuilder<?> builder, LongSupplier ticker, Duration probeTimeout) {
+        this.ticker = ticker;
+        this.probeTimeout = probeTimeout;
+        LoadBalancerRegistry.getDefaultRegistry().register(POLICY);
+        this.channel = builder.defaultLoadBalancingPolicy(POLICY.getPolicyName())
+                .setNameResolverArg(OWNER, this)
+                .build();
+    }
+
+    /** Does nothing. {@link EarlyReconnect} would replace all connections, where the balancer replaces single ones. */
+    @Override
+    public void enterIdle() {}
+
+    @Override
+    public <Q, A> ClientCall<Q, A> newCall(MethodDescriptor<Q, A> method, CallOptions options) {
+        return channel.newCall(method, options);
+    }
+
+    @Override
+    public String authority() {
+        return channel.authority();
+    }
+
+    @Override
+    public ConnectivityState getState(boolean requestConnection) {
+        return channel.getState(requestConnection);
+    }
+
+    @Override
+    public void resetConnectBackoff() {
+        channel.resetConnectBackoff();
+    }
+
+    @Override
+    public ManagedChannel shutdown() {
+        channel.shutdown();
+        return this;
+    }
+
+    @Override
+    public ManagedChannel shutdownNow() {
+        channel.shutdownNow();
+        return this;
+    }
+
+    @Override
+    public boolean isShutdown() {
+        return channel.isShutdown();
+    }
+
+    @Override
+    public boolean isTerminated() {
+        return channel.isTerminated();
+    }
+
+    @Override
+    public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
+        return channel.awaitTermination(timeout, unit);
+    }
+
+    private static final class Policy extends LoadBalancerProvider {
+        @Override
+        public String getPolicyName() {
+            return "coordkit_balance";
+        }
+
+        @Override
+        public boolean isAvailable() {
+            return true;
+        }
+
+        @Override
+        public int getPriority() {
+            return 5;
+        }
+
+        @Override
+        public LoadBalancer newLoadBalancer(LoadBalancer.Helper helper) {
+            BalancedChannel owner =
+                    Objects.requireNonNull(helper.getNameResolverArgs().getArg(OWNER));
+            return new ConnectionBalancer(helper, new ConnectionProbe(owner, owner.probeTimeout), owner.ticker);
+        }
+    }
+}
