@@ -130,8 +130,9 @@ final class ParticipantPreparation<P> {
         Scheduled end = scheduler.schedule(timeLeft(call), () -> expire(call, branch));
         boolean worked = false;
         try {
-            if (!readOnly && !guard.isNew(branch.session(), branch.xid(), call.payload())) {
-                return repeated(call, guard.committed(name));
+            Optional<BranchReply> earlier = readOnly ? Optional.empty() : writeGuardRow(call, branch);
+            if (earlier.isPresent()) {
+                return earlier.get();
             }
             work.run(new XaStep(call, BranchHandles.on(branch.lent()).open(), holds), read(reader, call));
             if (holds != null) {
@@ -168,6 +169,27 @@ final class ParticipantPreparation<P> {
                     BranchReply.Code.BUSINESS, "the participant is read-only, but its work has written or locked rows");
         }
         return reply;
+    }
+
+    /** Returns the vote if the branch has been committed before, or if another instance prepares it first. */
+    private Optional<BranchReply> writeGuardRow(BranchCall call, XaBranch branch) throws SQLException {
+        GuardRowWait wait = GuardRowWait.begin(database, branch, scheduler);
+        boolean isNew = false;
+        Optional<BranchXid> elsewhere;
+        try {
+            isNew = guard.isNew(branch.session(), branch.xid(), call.payload());
+        } catch (SQLException e) {
+            if (wait.end().isEmpty()) {
+                throw e;
+            }
+        } finally {
+            elsewhere = wait.end();
+        }
+        if (elsewhere.isPresent()) {
+            database.abort(branch); // or the watcher's abort could come after the connection is back in its pool
+            return Optional.of(repeated(call, elsewhere));
+        }
+        return isNew ? Optional.empty() : Optional.of(repeated(call, guard.committed(BranchName.of(call))));
     }
 
     /**

@@ -13,6 +13,7 @@ import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The connection pool for the branches of one coordinator or participant in one database. Checks a connection before
@@ -30,6 +31,8 @@ import java.util.function.Supplier;
 public final class XaPool<C extends XaPool.Member> {
     /** How long a connection counts as working after its last use. */
     private static final Duration FRESH = Duration.ofMillis(500);
+
+    private static final Duration RECLAIM_EVERY = Duration.ofMillis(50);
 
     private final XaConnector connector;
     private final XaConnector.Work<C> setUp;
@@ -80,8 +83,13 @@ public final class XaPool<C extends XaPool.Member> {
      * @throws TxnException if no connection becomes free in time, or none can be opened
      */
     public C borrow(Supplier<Duration> timeLeft) {
+        return borrow(timeLeft, null);
+    }
+
+    /** As above. While no connection is free, {@code reclaim} runs every 50 ms, and may discard lent ones. */
+    public C borrow(Supplier<Duration> timeLeft, @Nullable Runnable reclaim) {
         if (!permits.tryAcquire()) {
-            awaitPermit(timeLeft.get());
+            awaitPermit(timeLeft.get(), reclaim);
         }
         boolean isLent = false;
         try {
@@ -99,10 +107,10 @@ public final class XaPool<C extends XaPool.Member> {
         }
     }
 
-    private void awaitPermit(Duration timeLeft) {
+    private void awaitPermit(Duration timeLeft, @Nullable Runnable reclaim) {
         Duration wait = timeLeft.compareTo(maxWait) < 0 ? timeLeft : maxWait;
         try {
-            if (!permits.tryAcquire(wait.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!acquire(wait, reclaim)) {
                 throw new TxnException(
                         Kind.UNREACHABLE,
                         noConnection() + " became free within " + LogText.duration(wait) + ": all " + maxConnections
@@ -116,6 +124,17 @@ public final class XaPool<C extends XaPool.Member> {
                     "Interrupted while waiting for a connection to database '" + connector.database() + "'",
                     e);
         }
+    }
+
+    private boolean acquire(Duration wait, @Nullable Runnable reclaim) throws InterruptedException {
+        long end = System.nanoTime() + wait.toNanos();
+        while (reclaim != null && end - System.nanoTime() > RECLAIM_EVERY.toNanos()) {
+            reclaim.run();
+            if (permits.tryAcquire(RECLAIM_EVERY.toNanos(), TimeUnit.NANOSECONDS)) {
+                return true;
+            }
+        }
+        return permits.tryAcquire(end - System.nanoTime(), TimeUnit.NANOSECONDS);
     }
 
     private String noConnection() {

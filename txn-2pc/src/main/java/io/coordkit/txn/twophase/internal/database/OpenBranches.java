@@ -49,10 +49,12 @@ final class OpenBranches {
     /**
      * Begins a branch, see {@link OpenDatabase#begin}. If the connection turns out to be lost, tries once more with
      * another one, because the pool does not check all connections.
+     *
+     * @param reclaim see {@link XaPool#borrow(Supplier, Runnable)}
      */
-    XaBranch begin(BranchXid.Naming naming, boolean readOnly, Supplier<Duration> timeLeft) {
+    XaBranch begin(BranchXid.Naming naming, boolean readOnly, Supplier<Duration> timeLeft, @Nullable Runnable reclaim) {
         registration.requireComplete();
-        PooledXa connection = pool.borrow(timeLeft);
+        PooledXa connection = pool.borrow(timeLeft, reclaim);
         try {
             return begin(connection, naming, readOnly, timeLeft.get());
         } catch (XAException | SQLException e) {
@@ -63,7 +65,7 @@ final class OpenBranches {
             }
             log.debug("A connection to database '{}' was lost: {}", database, XaErrors.reason(e));
         }
-        PooledXa other = pool.borrow(timeLeft);
+        PooledXa other = pool.borrow(timeLeft, reclaim);
         try {
             return begin(other, naming, readOnly, timeLeft.get());
         } catch (XAException | SQLException e) {

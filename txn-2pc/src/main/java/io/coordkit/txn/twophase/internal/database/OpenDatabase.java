@@ -4,6 +4,7 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.Throttle;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableState;
@@ -21,6 +22,7 @@ import io.coordkit.txn.twophase.XaDatabase;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -50,6 +52,7 @@ public final class OpenDatabase implements BranchEndpoint {
     private final DatabaseRegistration registration;
     private final ControlConnections connections;
     private final AbandonedSessions abandoned;
+    private final Throttle reclaims = new Throttle(Duration.ofMillis(5), System::nanoTime);
     private final OpenBranches open;
     private final PreparedBranches prepared;
     private final BranchPreparation preparation;
@@ -185,12 +188,29 @@ public final class OpenDatabase implements BranchEndpoint {
      * @throws TxnException if no connection is free, or the database does not begin the branch in time
      */
     public XaBranch begin(BranchXid.Naming naming, boolean readOnly, Supplier<Duration> timeLeft) {
-        return open.begin(naming, readOnly, timeLeft);
+        return open.begin(naming, readOnly, timeLeft, null);
     }
 
-    /** Begins a branch on a thread that no caller depends on. Only the limits of this database apply. */
+    /** Begins a participant's branch, on a thread that no caller depends on. Only the limits of this database apply. */
     public XaBranch begin(BranchXid.Naming naming, boolean readOnly) {
-        return begin(naming, readOnly, () -> BEYOND_ALL_LIMITS);
+        return open.begin(naming, readOnly, () -> BEYOND_ALL_LIMITS, this::reclaimConnections);
+    }
+
+    /**
+     * Closes the connections of branches that another instance has ended. Behind a load balancer that is most of them,
+     * and the scans would come too late. A branch that the list has missed stays prepared without its connection.
+     */
+    private void reclaimConnections() {
+        Set<BranchXid> ended = new HashSet<>(open.prepared());
+        if (ended.isEmpty() || !server().preparedOutlivesConnection() || !reclaims.tryPass()) {
+            return;
+        }
+        try {
+            inDoubt().forEach(ended::remove);
+            ended.forEach(this::discard);
+        } catch (TxnException e) {
+            log.debug("Database '{}' cannot tell which connections are free again", name(), e);
+        }
     }
 
     /** Rolls back a branch that is not prepared. See {@link OpenBranches#forget}. */
