@@ -211,7 +211,8 @@ public final class CoordkitSetup {
     /**
      * Starts a server without encryption. Through it, other services call the participants and destinations that you
      * {@link #serve}. Remote participants also use it to ask for the outcomes of this service's transactions. It keeps
-     * the JVM alive until the kit is closed.
+     * the JVM alive until the kit is closed. The close first tells callers to reconnect, so that they reach another
+     * instance.
      *
      * @param address where to listen. With the port 0, the operating system chooses a free port; see
      *     {@link Coordkit#port}

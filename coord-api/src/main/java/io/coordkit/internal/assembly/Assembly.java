@@ -211,8 +211,9 @@ public final class Assembly {
     }
 
     /**
-     * First ends the work that Coordkit has started, while it can still use every part. The service's own participants
-     * of transactions stay open until their coordinator has closed, so that a decided transaction is still confirmed.
+     * First tells callers to reconnect. Then ends the work that Coordkit has started, while it can still use every
+     * part. The service's own participants of transactions stay open until their coordinator has closed, so that a
+     * decided transaction is still confirmed.
      */
     public void close() {
         if (!isClosing.compareAndSet(false, true)) {
@@ -223,6 +224,7 @@ public final class Assembly {
         working.removeIf(each -> each instanceof BranchEndpoint own && service.endpoints.containsValue(own));
         slots.keySet().stream().map(opened::get).filter(Objects::nonNull).forEach(working::add);
         working.add(server);
+        deadline.close("callers", server::drain);
         deadline.close("work", () -> WorkGate.close(WorkGate.of(working), WorkGate.GRACE));
         deadline.close("server", server::close);
         close(List.of(PartKey.TWO_PHASE, PartKey.TCC));

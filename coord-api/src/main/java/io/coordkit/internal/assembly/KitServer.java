@@ -7,8 +7,10 @@ import io.coordkit.internal.classpath.ServiceFiles;
 import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.outbox.Destination;
+import io.coordkit.outbox.Message;
 import io.coordkit.outbox.internal.AttachedStages;
 import io.coordkit.saga.spi.SagaEndpoint;
+import io.coordkit.txn.internal.ClosingException;
 import io.coordkit.txn.internal.TransportProvider;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchEndpointProvider;
@@ -34,6 +36,8 @@ final class KitServer implements WorkGate.Owner {
 
     private final ServiceDescription declared;
     private final CompletableFuture<?> kitStart;
+    private final boolean serves;
+    private final boolean isAsked;
     private final WorkGate gate = WorkGate.forStartedWork("The server of the destinations");
     private volatile TransportProvider.@Nullable Server server;
     private volatile TransportProvider.@Nullable Served forOwnServer;
@@ -42,13 +46,13 @@ final class KitServer implements WorkGate.Owner {
         this.declared = settings.service();
         this.kitStart = kitStart;
         boolean isReachable = declared.listening != null || declared.usesOwnServer;
-        boolean serves = !declared.served.isEmpty() || !declared.servedDestinations.isEmpty();
+        serves = !declared.served.isEmpty() || !declared.servedDestinations.isEmpty();
         if (!isReachable && serves) {
             throw new ConfigurationException(
                     "serve(...) was called, but other services cannot reach this one. Call listen(address, access),"
                             + " or useOwnServer()");
         }
-        boolean isAsked = !declared.remotes(false).isEmpty()
+        isAsked = !declared.remotes(false).isEmpty()
                 || settings.isSet("tcc.participants")
                 || settings.isSet("two-phase.participants");
         if (!isReachable && isAsked && declared.database != null) {
@@ -114,7 +118,7 @@ final class KitServer implements WorkGate.Owner {
     private Destination behindGate(String name, Destination code) {
         ApplicationFramework.onClassPath().requireSynchronous("Destination '" + name + "'", code, Destination.class);
         HookRunner hook = declared.hookOn(Objects.requireNonNull(declared.database));
-        return message -> gate.enter().run(() -> {
+        return message -> enter(message).run(() -> {
             kitStart.get();
             hook.run(message, () -> {
                 AttachedStages.deliver(code, message);
@@ -123,6 +127,10 @@ final class KitServer implements WorkGate.Owner {
             WorkGate.requireNotExpired();
             return message;
         });
+    }
+
+    private WorkGate.Pass enter(Message message) {
+        return gate.tryEnter().orElseThrow(() -> new ClosingException(message, "destination", null));
     }
 
     Optional<TransportProvider.Served> forOwnServer() {
@@ -137,6 +145,14 @@ final class KitServer implements WorkGate.Owner {
     @Override
     public WorkGate gate() {
         return gate;
+    }
+
+    /** Sends the callers to other instances. A kit that only answers outcome queries does so until its close. */
+    void drain() {
+        TransportProvider.Server started = server;
+        if (started != null && serves) {
+            started.drain().begin(isAsked);
+        }
     }
 
     void close() {

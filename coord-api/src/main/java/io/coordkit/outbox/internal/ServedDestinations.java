@@ -11,6 +11,7 @@ import io.coordkit.internal.logging.Throttle;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Message;
 import io.coordkit.txn.ParticipantBusyException;
+import io.coordkit.txn.internal.ClosingException;
 import io.coordkit.txn.internal.ServerThreads;
 import java.util.HashMap;
 import java.util.List;
@@ -115,8 +116,9 @@ public final class ServedDestinations {
     }
 
     private Message deliver(Destination destination, Message message) {
+        WorkGate.Pass pass = gate.tryEnter().orElseThrow(() -> new ClosingException(message, "destination", null));
         try {
-            return gate.enter().run(() -> {
+            return pass.run(() -> {
                 AttachedStages.deliver(destination, message);
                 SharedPool.answered();
                 WorkGate.requireNotExpired();

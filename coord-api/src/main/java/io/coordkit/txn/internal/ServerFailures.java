@@ -67,7 +67,9 @@ public final class ServerFailures {
     }
 
     public void report(Object call, Throwable cause) {
-        if (!isBusy(cause)) {
+        if (cause instanceof ClosingException) {
+            log.debug("{} was turned away, because this instance is shutting down. {}", call, repetition);
+        } else if (!isBusy(cause)) {
             log.warn("{} failed: {}. {}", call, FailureText.of(cause), repetition, traces.ifDue(cause));
         } else if (warnings.tryPass()) {
             log.warn(

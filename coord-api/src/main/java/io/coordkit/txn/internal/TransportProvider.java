@@ -11,6 +11,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.URI;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -44,8 +45,28 @@ public interface TransportProvider extends BranchEndpointProvider {
             Map<String, Destination> destinations,
             Map<String, InquiryEndpoint> logs) {}
 
+    /** The beginning of a server's graceful shutdown. */
+    @FunctionalInterface
+    interface Drain {
+        /**
+         * Tells callers to reconnect, and returns at once. Running calls still get their answers.
+         *
+         * @param keepsListening whether to accept connections for outcome queries. A refused connection is the surest
+         *     way to make a load balancer or a caller choose another instance
+         */
+        void begin(boolean keepsListening);
+    }
+
     /** A running server. */
-    record Server(int port, Runnable stop) implements AutoCloseable {
+    record Server(int port, Drain drain, Runnable stop) implements AutoCloseable {
+        /** How long a stop waits for the answers that are still to be sent. */
+        public static final Duration LAST_ANSWERS = Duration.ofSeconds(1);
+
+        /** For the transports of released jars. */
+        public Server(int port, Runnable stop) {
+            this(port, keepsListening -> {}, stop);
+        }
+
         @Override
         public void close() {
             stop.run();

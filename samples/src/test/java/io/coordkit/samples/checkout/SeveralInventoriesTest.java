@@ -62,7 +62,7 @@ class SeveralInventoriesTest {
         return RunningService.start(new InventoryMain(), INVENTORY);
     }
 
-    private static List<String> options(Path directory, String url, String store) throws Exception {
+    static List<String> options(Path directory, String url, String store) throws Exception {
         Path password = Files.writeString(directory.resolve("password"), parameter(url, "password"));
         return new ArrayList<>(List.of(
                 "--db=postgresql",

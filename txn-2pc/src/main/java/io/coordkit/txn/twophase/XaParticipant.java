@@ -27,6 +27,7 @@ import io.coordkit.txn.core.internal.participant.ParticipantWorkers;
 import io.coordkit.txn.core.internal.participant.TryLockOptions;
 import io.coordkit.txn.core.internal.participant.TryLocks;
 import io.coordkit.txn.core.internal.participant.UndoableStep;
+import io.coordkit.txn.internal.ClosingException;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
@@ -44,6 +45,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Function;
@@ -194,6 +196,9 @@ public final class XaParticipant<P> implements BranchEndpoint, WorkGate.Owner {
 
     /** Uses other threads than the votes. Those may all wait for a connection, which only a commit or rollback frees. */
     private CompletionStage<BranchReply> complete(BranchCall call, Supplier<BranchReply> step) {
+        if (threads.isShutdown()) {
+            return CompletableFuture.failedStage(new ClosingException(call, "participant", null));
+        }
         CallContext context = CallContext.here(call.gid());
         return database.work(() -> context.call(step));
     }

@@ -27,6 +27,9 @@ import org.slf4j.LoggerFactory;
  * <p>If a connection is lost during its handshake, gRPC waits for it without a limit. So a channel that has not connected
  * for 40 s starts anew. This time doubles, because the channel may need 30 s for each dead address of its server.
  *
+ * <p>If an instance answers that it is shutting down, later calls use a new connection too. The application's own server
+ * may keep the old one open for long.
+ *
  * <p>Keepalive pings are not needed for this. By default, gRPC servers refuse them if they come more often than every
  * 5 minutes.
  *
@@ -41,6 +44,10 @@ final class EarlyReconnect {
     private final Channel channel;
     private final LongSupplier ticker;
     private final Throttle reconnects;
+
+    /** The calls on one connection fail together, and must not each end the next connection. */
+    private final Throttle departures;
+
     /** Since when calls have waited without any answer; null if no call waits. */
     private final AtomicReference<@Nullable Silence> silence = new AtomicReference<>();
 
@@ -55,6 +62,7 @@ final class EarlyReconnect {
         this.channel = channel;
         this.ticker = ticker;
         this.reconnects = new Throttle(Duration.ofMillis(500), ticker);
+        this.departures = new Throttle(Duration.ofMillis(100), ticker);
     }
 
     /** Must be called before each call on the channel. */
@@ -100,6 +108,10 @@ final class EarlyReconnect {
             replaceIfSilent();
         } else {
             answered(); // the server has answered, or the channel knows that the connection is lost
+        }
+        if (RefusalStatuses.isClosing(failure) && channel instanceof ManagedChannel managed && departures.tryPass()) {
+            log.debug("An instance of {} is shutting down: the next call uses a new connection", managed.authority());
+            managed.enterIdle();
         }
     }
 

@@ -14,8 +14,9 @@ import java.util.List;
  * GrpcServices.of(kit, access).forEach(serverBuilder::addService);
  * }</pre>
  *
- * <p>The application starts the server, and stops it before it closes the kit. Calls to a closed kit fail, and their
- * senders repeat them. The services are thread-safe.
+ * <p>The application starts the server. For a graceful shutdown, it calls {@code shutdown()} on the server, which tells
+ * callers to reconnect, and then closes the kit. Calls to a closed kit fail, and their senders retry them on a new
+ * connection. The services are thread-safe.
  */
 public final class GrpcServices {
     private GrpcServices() {}

@@ -1,6 +1,7 @@
 package io.coordkit.txn.grpc;
 
 import io.coordkit.txn.ParticipantBusyException;
+import io.coordkit.txn.internal.ClosingException;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.Decision;
@@ -22,6 +23,7 @@ final class RefusalStatuses {
     private static final Metadata.Key<String> CODE = key("coordkit-refusal");
     private static final Metadata.Key<String> BUSINESS_CODE = key("coordkit-business-code");
     private static final Metadata.Key<String> BUSY = key("coordkit-busy");
+    private static final Metadata.Key<String> CLOSING = key("coordkit-closing");
 
     private RefusalStatuses() {}
 
@@ -75,6 +77,17 @@ final class RefusalStatuses {
         return Status.RESOURCE_EXHAUSTED
                 .withDescription("The participant is busy; its service has logged the cause")
                 .asException(trailers);
+    }
+
+    /** Returns the status of an instance that is shutting down. A service cannot send a GOAWAY itself. */
+    static StatusException closing() {
+        Metadata trailers = new Metadata();
+        trailers.put(CLOSING, "1");
+        return Status.UNAVAILABLE.withDescription(ClosingException.ANSWER).asException(trailers);
+    }
+
+    static boolean isClosing(Throwable failure) {
+        return !trailer(failure, CLOSING).isEmpty();
     }
 
     /**

@@ -2,6 +2,7 @@ package io.coordkit.txn.grpc;
 
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Remedy;
+import io.coordkit.txn.internal.ClosingException;
 import io.coordkit.txn.internal.ServerFailures;
 import io.coordkit.txn.spi.BranchReply;
 import io.grpc.Status;
@@ -54,6 +55,10 @@ final class ServerReplies {
                         ? failure.getCause()
                         : failure;
                 failures.report(call, cause);
+                if (cause instanceof ClosingException) {
+                    answer.onError(RefusalStatuses.closing());
+                    return;
+                }
                 answer.onError(
                         ServerFailures.isBusy(cause)
                                 ? RefusalStatuses.busy()

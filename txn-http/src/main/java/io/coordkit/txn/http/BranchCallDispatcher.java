@@ -4,6 +4,7 @@ import io.coordkit.internal.logging.LogContext;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Remedy;
 import io.coordkit.internal.logging.SecretMasking;
+import io.coordkit.txn.internal.ClosingException;
 import io.coordkit.txn.internal.NamedLogs;
 import io.coordkit.txn.internal.ServedCalls;
 import io.coordkit.txn.internal.ServerFailures;
@@ -70,6 +71,9 @@ final class BranchCallDispatcher {
 
     /** Returns the answer after a failure. Unless it is an error, {@code repeat} adds the headers of the request. */
     static HttpAnswer unanswered(String who, Throwable cause, UnaryOperator<HttpAnswer> repeat) {
+        if (cause instanceof ClosingException) {
+            return HttpAnswer.error(503, ClosingException.ANSWER).lastOfConnection();
+        }
         return ServerFailures.isBusy(cause)
                 ? repeat.apply(HttpAnswer.busy(who))
                 : HttpAnswer.error(500, ServerFailures.forCaller(who, cause));

@@ -110,6 +110,10 @@ public final class HttpAnswer {
         return with(HttpProtocol.GID, gid).with(HttpProtocol.BRANCH, branch).with(HttpProtocol.OPERATION, operation);
     }
 
+    HttpAnswer lastOfConnection() {
+        return with("connection", "close");
+    }
+
     HttpAnswer with(String name, String value) {
         Map<String, String> more = new HashMap<>(headers);
         more.put(name, value);

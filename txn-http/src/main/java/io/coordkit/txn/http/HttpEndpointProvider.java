@@ -61,7 +61,7 @@ public final class HttpEndpointProvider implements BranchEndpointProvider, Trans
         TxnServer server = tls == null
                 ? TxnServer.start(listening.address(), handler)
                 : TxnServer.startTls(listening.address(), handler, tls.certificate(), tls.key(), tls.clientCa());
-        return Optional.of(new Server(server.port(), server::close));
+        return Optional.of(new Server(server.port(), server::drain, server::close));
     }
 
     static <T> Optional<T> noAddress(String what, Object client, Settings settings) {

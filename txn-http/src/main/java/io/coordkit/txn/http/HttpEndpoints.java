@@ -29,9 +29,10 @@ import java.time.Duration;
  * the same request again for that time, up to a minute. A repeat that comes earlier waits. If that wait would take more
  * than half of its timeout, the repeat fails as busy instead. Other requests are not delayed.
  *
- * <p>Connections can be lost without notice. So the endpoint opens new connections if the connection breaks twice for
- * one request. It also does so if a request times out while no other request gets an answer. It cannot do this if you
- * pass your own {@code HttpClient}.
+ * <p>A request is retried at once if its connection breaks or is refused, or if it gets a 503 that is neither
+ * {@code busy} nor has a {@code Retry-After}. If that happens twice for one request, the endpoint opens new
+ * connections. It also does so if a request times out while no other request gets an answer. It cannot replace the
+ * connections of your own {@code HttpClient}.
  *
  * <p>Methods with {@link Settings} read these keys:
  *

@@ -2,9 +2,15 @@ package io.coordkit.txn.http;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
+import io.coordkit.time.Uninterruptibly;
 import java.io.IOException;
+import java.time.Duration;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
+import java.util.concurrent.TimeoutException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -14,6 +20,8 @@ final class JdkAdapter implements HttpHandler {
 
     private final TxnHandler handler;
     private final Executor senders;
+    private final Set<CompletableFuture<?>> unsent = ConcurrentHashMap.newKeySet();
+    private volatile boolean isDraining;
 
     /** @param senders send the answers, which blocks if a client does not read */
     JdkAdapter(TxnHandler handler, Executor senders) {
@@ -22,6 +30,7 @@ final class JdkAdapter implements HttpHandler {
     }
 
     @Override
+    @SuppressWarnings("CollectionUndefinedEquality") // futures are compared by identity
     public void handle(HttpExchange exchange) throws IOException {
         CompletableFuture<HttpAnswer> answer = handler.handle(
                         exchange.getRequestMethod(),
@@ -29,7 +38,24 @@ final class JdkAdapter implements HttpHandler {
                         exchange.getRequestBody(),
                         String.valueOf(exchange.getRemoteAddress()))
                 .toCompletableFuture();
-        var unused = answer.thenAcceptAsync(done -> send(done, exchange), senders);
+        CompletableFuture<?> sent =
+                answer.thenAcceptAsync(done -> send(isDraining ? done.lastOfConnection() : done, exchange), senders);
+        unsent.add(sent);
+        var unused = sent.whenComplete((done, failure) -> unsent.remove(sent));
+    }
+
+    /** From now on, each answer ends its connection. */
+    void drain() {
+        isDraining = true;
+    }
+
+    /** Waits until the requests that have arrived are answered. */
+    void awaitAnswers(Duration limit) {
+        try {
+            Uninterruptibly.get(CompletableFuture.allOf(unsent.toArray(CompletableFuture<?>[]::new)), limit);
+        } catch (ExecutionException | TimeoutException e) {
+            log.debug("The server stops before it has sent all answers. Their clients retry", e);
+        }
     }
 
     private static void send(HttpAnswer answer, HttpExchange exchange) {

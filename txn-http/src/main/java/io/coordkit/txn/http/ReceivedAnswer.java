@@ -35,6 +35,13 @@ final class ReceivedAnswer {
         this.answer = answer;
     }
 
+    /** Whether an instance that is shutting down has answered, or a load balancer that has chosen such an instance. */
+    boolean isUnavailable() {
+        return status == 503
+                && answer.header("retry-after").isEmpty()
+                && !answer.header(HttpProtocol.ANSWER).equals(HttpProtocol.name(AnswerKind.BUSY));
+    }
+
     TryReply toCall() {
         return switch (kind()) {
             case DONE ->

@@ -37,9 +37,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Sends requests to one URL, and limits the time until the last byte of each answer. Thread-safe.
  *
- * <p>A server may close an idle connection while a request is on its way. All requests of the protocol can be repeated,
- * so a request whose connection breaks is sent once more at once. The JDK does that only for GET. If it breaks
- * again, a gateway may have forgotten all idle connections, so the last attempt uses a new client.
+ * <p>A server may close an idle connection while a request is on its way, or it may be shutting down while other
+ * instances are ready. All requests of the protocol are idempotent. So a request is sent once more at once if its
+ * connection breaks or is refused, or if it finds the instance {@linkplain ReceivedAnswer#isUnavailable unavailable}.
+ * If that happens again, all idle connections may be useless, so the last attempt uses a new client.
  *
  * <p>Each open request has a thread, so callers must limit their number. {@link HttpClient#sendAsync} would need no
  * thread. But it reports failures through the JDK's common pool, which the application may keep busy.
@@ -149,13 +150,18 @@ final class RequestSender {
         senders.execute(() -> {
             exchange.run();
             try {
-                answer.complete(received(request, exchange.get()));
+                ReceivedAnswer received = received(request, exchange.get());
+                if (received.isUnavailable() && maySendAgain(client, attempt)) {
+                    exchange(request, answer, attempt + 1);
+                } else {
+                    answer.complete(received);
+                }
             } catch (ExecutionException e) {
                 Throwable cause = Objects.requireNonNullElse(e.getCause(), e);
                 TxnException refusal = tooLong.get();
                 if (refusal != null) {
                     answer.completeExceptionally(refusal);
-                } else if (isBrokenConnection(cause) && (attempt == 1 || (attempt == 2 && replaceBroken(client)))) {
+                } else if (isBrokenConnection(cause) && maySendAgain(client, attempt)) {
                     exchange(request, answer, attempt + 1);
                 } else {
                     answer.completeExceptionally(noAnswer(cause));
@@ -166,6 +172,10 @@ final class RequestSender {
                 Thread.currentThread().interrupt();
             }
         });
+    }
+
+    private boolean maySendAgain(HttpClient client, int attempt) {
+        return attempt == 1 || (attempt == 2 && replaceBroken(client));
     }
 
     private ReceivedAnswer received(HttpMessage request, HttpResponse<byte[]> response) {
@@ -181,7 +191,6 @@ final class RequestSender {
 
     private static boolean isBrokenConnection(Throwable failure) {
         return failure instanceof IOException
-                && !(failure instanceof ConnectException)
                 && !(failure instanceof HttpTimeoutException)
                 && !(failure instanceof SSLHandshakeException);
     }

@@ -170,6 +170,6 @@ public final class TxnHandler {
 
     /** Closes the connection, because the server would have to read the rest of the body before the next request. */
     private static CompletionStage<HttpAnswer> unread(HttpAnswer answer) {
-        return CompletableFuture.completedStage(answer.with("connection", "close"));
+        return CompletableFuture.completedStage(answer.lastOfConnection());
     }
 }

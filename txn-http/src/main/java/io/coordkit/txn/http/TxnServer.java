@@ -6,11 +6,14 @@ import com.sun.net.httpserver.HttpsConfigurator;
 import com.sun.net.httpserver.HttpsParameters;
 import com.sun.net.httpserver.HttpsServer;
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.server.TransferThreads;
+import io.coordkit.txn.internal.TransportProvider;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.net.ssl.SSLContext;
@@ -31,12 +34,18 @@ import org.jspecify.annotations.Nullable;
 public final class TxnServer implements AutoCloseable {
     private static final Duration TRANSFER_LIMIT = Duration.ofSeconds(30);
     private static final int BACKLOG = 1024;
+    private static final int LONGEST_DRAIN_SECONDS = 60;
 
     private final HttpServer server;
+    private final JdkAdapter adapter;
+    private final Threads threads = Threads.ofOpener();
     private final AtomicBoolean closed = new AtomicBoolean();
+    private final CompletableFuture<Boolean> stopped = new CompletableFuture<>();
+    private final AtomicBoolean listens = new AtomicBoolean(true);
 
-    private TxnServer(HttpServer server) {
+    private TxnServer(HttpServer server, JdkAdapter adapter) {
         this.server = server;
+        this.adapter = adapter;
     }
 
     /**
@@ -93,9 +102,10 @@ public final class TxnServer implements AutoCloseable {
     private static TxnServer run(HttpServer server, TxnHandler handler, Duration transferLimit) {
         Executor threads = new TransferThreads(transferLimit);
         server.setExecutor(threads);
-        server.createContext("/", new JdkAdapter(handler, threads));
+        JdkAdapter adapter = new JdkAdapter(handler, threads);
+        server.createContext("/", adapter);
         server.start();
-        return new TxnServer(server);
+        return new TxnServer(server, adapter);
     }
 
     /** The port on which the server listens. */
@@ -103,14 +113,35 @@ public final class TxnServer implements AutoCloseable {
         return server.getAddress().getPort();
     }
 
+    /** See {@link TransportProvider.Drain}. */
+    void drain(boolean keepsListening) {
+        adapter.drain();
+        if (!keepsListening && listens.getAndSet(false)) {
+            // The JDK stops listening only inside a stop, which blocks until the next one.
+            Thread stopping = threads.create("coordkit-http-drain", () -> {
+                server.stop(LONGEST_DRAIN_SECONDS);
+                stopped.join();
+            });
+            stopping.setDaemon(false);
+            stopping.start();
+        }
+    }
+
     /**
-     * Closes all connections. Calls that are running continue to their end, but their answers are lost. So their
-     * coordinators repeat them. Idempotent.
+     * Stops listening, waits up to 1 s for the answers of running calls, and closes all connections. Slower calls
+     * continue to their end, but their answers are lost, so their callers retry them. To give such calls 5 s, close
+     * their participants first. Idempotent.
      */
     @Override
     public void close() {
         if (closed.compareAndSet(false, true)) {
-            server.stop(0);
+            try {
+                drain(false);
+                adapter.awaitAnswers(TransportProvider.Server.LAST_ANSWERS);
+                server.stop(0);
+            } finally {
+                stopped.complete(true);
+            }
         }
     }
 }

@@ -113,6 +113,39 @@ class ConnectionsTest {
     }
 
     @Test
+    void ifAllIdleConnectionsLeadToAnUnavailableInstance_theCallSucceedsOnANewOne() throws Exception {
+        CountDownLatch all = new CountDownLatch(10);
+        String unavailable = RawHttp.message("HTTP/1.1 503 Service Unavailable", "");
+        try (RawServer server = new RawServer((request, connection) -> {
+                    all.countDown();
+                    all.await();
+                    RawHttp.write(connection, used.add(connection) ? ANSWER : unavailable);
+                });
+                BranchEndpoint client = participant(server.url())) {
+            for (var each : Stream.generate(() -> client.call(TRY)).limit(10).toList()) {
+                get(each);
+            }
+
+            assertThat(get(client.call(TRY))).isEqualTo(DONE);
+        }
+    }
+
+    @Test
+    void aServerThatIsBusyOrNamesAWait_isNotCalledAgainAtOnce() throws Exception {
+        for (String header : List.of("coordkit-answer: busy", "retry-after: 1")) {
+            AtomicInteger requests = new AtomicInteger();
+            try (RawServer server = new RawServer((request, connection) -> {
+                        requests.incrementAndGet();
+                        RawHttp.write(connection, RawHttp.message("HTTP/1.1 503 Any\n" + header, ""));
+                    });
+                    BranchEndpoint client = participant(server.url())) {
+                assertThat(failure(client.call(TRY))).hasMessageContaining("503");
+                assertThat(requests).hasValue(1);
+            }
+        }
+    }
+
+    @Test
     void aRepeat_waitsForRetryAfter() throws Exception {
         for (String value : List.of("1", "Fri, 15 Jan 2021 08:00:01 GMT\ndate: Fri, 15 Jan 2021 08:00:00 GMT")) {
             try (RawServer server = busyOnce(value);

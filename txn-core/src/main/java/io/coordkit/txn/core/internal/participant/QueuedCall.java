@@ -5,6 +5,7 @@ import io.coordkit.internal.admission.SharedPool;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.internal.ClosingException;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
@@ -120,7 +121,7 @@ public record QueuedCall(Object call, Object kind, Object key, Optional<Object> 
     }
 
     TxnException closed() {
-        return new TxnException(call + ": the participant is closed", null);
+        return new ClosingException(call, "participant", null);
     }
 
     /** Refuses a try, so that its caller hears "busy" at once. Every other call fails, and is repeated. */

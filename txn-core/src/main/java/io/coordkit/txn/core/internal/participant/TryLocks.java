@@ -6,6 +6,7 @@ import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.internal.ClosingException;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.TryReply;
 import java.time.Duration;
@@ -142,7 +143,7 @@ public final class TryLocks implements AutoCloseable {
     }
 
     private static TxnException closed(BranchCall call, @Nullable Exception cause) {
-        return new TxnException(call + ": the participant is closed", cause);
+        return new ClosingException(call, "participant", cause);
     }
 
     /**

@@ -1,0 +1,265 @@
+package io.coordkit.product.rolling;
+
+import static io.coordkit.product.fixtures.Bookshop.MAX_WAIT;
+import static io.coordkit.product.fixtures.Bookshop.STOCK;
+import static io.coordkit.product.fixtures.Bookshop.note;
+import static io.coordkit.product.rolling.WarehouseInstance.LEDGER;
+import static java.nio.charset.StandardCharsets.UTF_8;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.coordkit.Coordkit;
+import io.coordkit.product.fixtures.Bookshop;
+import io.coordkit.product.fixtures.Database;
+import io.coordkit.samples.service.Lifetime;
+import io.coordkit.samples.service.Target;
+import io.coordkit.testkit.Patiently;
+import io.coordkit.testkit.internal.HaProxy;
+import io.coordkit.testkit.server.FreePort;
+import io.coordkit.txn.Payload;
+import io.coordkit.txn.grpc.Access;
+import io.coordkit.txn.grpc.GrpcInquiries;
+import io.coordkit.txn.grpc.GrpcParticipants;
+import io.coordkit.txn.http.HttpAccess;
+import io.coordkit.txn.http.HttpEndpoints;
+import io.coordkit.txn.spi.BranchCall;
+import io.coordkit.txn.spi.BranchEndpoint;
+import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.spi.Inquiry;
+import io.coordkit.txn.spi.InquiryEndpoint;
+import io.coordkit.txn.spi.InquiryReply;
+import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.spi.TxnOrigin;
+import io.coordkit.txn.tcc.GuardedParticipant;
+import io.coordkit.txn.tcc.TccSteps;
+import io.coordkit.txn.twophase.XaDatabase;
+import io.coordkit.txn.twophase.XaParticipant;
+import io.grpc.Channel;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** What the callers of one instance see while it closes. */
+@Tag("slow")
+class ClosingInstanceTest {
+    private final Lifetime lifetime = new Lifetime();
+    private final CompletableFuture<Boolean> stepHasBegun = new CompletableFuture<>();
+    private final CompletableFuture<Boolean> stepMayEnd = new CompletableFuture<>();
+    private final TxnOrigin origin =
+            new TxnOrigin("shop", "shop/1", 1, Instant.now().plus(MAX_WAIT.multipliedBy(5)));
+
+    @AfterEach
+    void closeAll() {
+        stepMayEnd.complete(true);
+        lifetime.close();
+    }
+
+    private BranchCall call(String participant, Operation operation, String book) {
+        return new BranchCall(book, "1", participant, operation, 1, origin, Payload.of(book.getBytes(UTF_8)), "");
+    }
+
+    private String holdIfSlow(String book) {
+        if (book.equals("slow")) {
+            stepHasBegun.complete(true);
+            stepMayEnd.join();
+        }
+        return book;
+    }
+
+    private static <T> T orNull(CompletionStage<T> answer) {
+        return answer.exceptionally(failure -> null).toCompletableFuture().join();
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aClosedParticipant_onAServerThatRunsOn_sendsItsCallersAway(Transport transport, @TempDir Path folder)
+            throws Exception {
+        Bookshop db = lifetime.owns(new Bookshop(Database.H2));
+        List<Integer> ports = List.of(FreePort.find(), FreePort.find());
+        HaProxy proxy = lifetime.owns(HaProxy.start(folder, HaProxy.Mode.TCP, ports));
+        Coordkit shop = lifetime.owns(Coordkit.on(db.pool)
+                .participant(STOCK, transport.url(proxy.port()), transport.access())
+                .listen(Transport.address(0), transport.access())
+                .open());
+        GuardedParticipant first = stock(db, transport, ports.get(0));
+        stock(db, transport, ports.get(1));
+        proxy.drain(ports.get(1));
+        sell(shop, "atlas");
+
+        proxy.ready(ports.get(1));
+        proxy.drain(ports.get(0));
+        first.close();
+        sell(shop, "map");
+
+        assertThat(db.effects()).containsExactlyInAnyOrder("reserved atlas", "sold atlas", "reserved map", "sold map");
+    }
+
+    private GuardedParticipant stock(Bookshop db, Transport transport, int port) throws Exception {
+        GuardedParticipant stock = lifetime.owns(GuardedParticipant.on(db.pool, STOCK, Bookshop.stock())
+                .asksNobody()
+                .open());
+        lifetime.owns(transport.serve(port, STOCK.name(), stock));
+        return stock;
+    }
+
+    private static void sell(Coordkit shop, String book) throws InterruptedException {
+        shop.tcc()
+                .begin(book)
+                .timeout(MAX_WAIT)
+                .awaitPhase2(MAX_WAIT)
+                .run(tx -> tx.call(STOCK, book))
+                .orElseThrow();
+    }
+
+    /** The warehouse is called by a shop, and calls a supplier, who asks it for outcomes. */
+    @ParameterizedTest
+    @EnumSource
+    void aClosingKit_answersItsRunningCalls_andOutcomeQueriesOnNewConnections(Transport transport) throws Exception {
+        Bookshop db = lifetime.owns(new Bookshop(Database.H2));
+        CompletableFuture<BranchCall> supplied = new CompletableFuture<>();
+        TccSteps<String, Void> supply = TccSteps.of(
+                (step, book) -> null, (step, book, none) -> supplied.complete(step.call()), (step, book, none) -> {});
+        int supplier = FreePort.find();
+        lifetime.owns(transport.serve(
+                supplier,
+                LEDGER.name(),
+                lifetime.owns(GuardedParticipant.on(db.pool, LEDGER, supply)
+                        .asksNobody()
+                        .open())));
+        TccSteps<String, String> stock = TccSteps.of(
+                (step, book) -> holdIfSlow(book), (step, book, reserved) -> {}, (step, book, reserved) -> {});
+        Coordkit warehouse = lifetime.owns(Coordkit.on(db.pool)
+                .name("warehouse")
+                .serve(STOCK, stock)
+                .asksNobody()
+                .participant(LEDGER, transport.url(supplier), transport.access())
+                .listen(Transport.address(FreePort.find()), transport.access())
+                .open());
+        int port = warehouse.port();
+        warehouse
+                .tcc()
+                .begin("supply")
+                .timeout(MAX_WAIT)
+                .run(tx -> tx.call(LEDGER, "atlas"))
+                .orElseThrow();
+        assertThat(supplied).succeedsWithin(MAX_WAIT);
+        Inquiry inquiry =
+                new Inquiry("supply", supplied.join().branch(), supplied.join().origin());
+        awaitConfirm(log(transport, port), inquiry);
+        InquiryEndpoint notConnected = log(transport, port);
+        BranchEndpoint shop = participant(transport, port);
+        CompletionStage<BranchReply> running = shop.call(call("stock", Operation.TRY, "slow"));
+        assertThat(stepHasBegun).succeedsWithin(MAX_WAIT);
+
+        CompletableFuture<Void> closing =
+                CompletableFuture.runAsync(warehouse::close, task -> new Thread(task).start());
+        Patiently.await(
+                "calls are turned away",
+                MAX_WAIT,
+                () -> shop.call(call("stock", Operation.CANCEL, "map"))
+                        .handle((reply, failure) -> String.valueOf(failure).contains("is shutting down"))
+                        .toCompletableFuture()
+                        .join());
+        awaitConfirm(notConnected, inquiry);
+        stepMayEnd.complete(true);
+
+        assertThat(running).succeedsWithin(MAX_WAIT).isInstanceOf(BranchReply.Done.class);
+        assertThat(closing).succeedsWithin(MAX_WAIT);
+    }
+
+    private static void awaitConfirm(InquiryEndpoint log, Inquiry inquiry) {
+        Patiently.await("the outcome", MAX_WAIT, () -> orNull(log.ask(inquiry)) instanceof InquiryReply.Confirm);
+    }
+
+    private Channel channel(int port) {
+        return new Target("127.0.0.1", port).channel(lifetime);
+    }
+
+    private InquiryEndpoint log(Transport transport, int port) {
+        return lifetime.owns(
+                transport == Transport.GRPC
+                        ? GrpcInquiries.endpoint(channel(port), Access.secret(Transport.SECRET))
+                        : HttpEndpoints.inquiries(
+                                URI.create(transport.url(port)), HttpAccess.secret(Transport.SECRET)));
+    }
+
+    private BranchEndpoint participant(Transport transport, int port) {
+        return lifetime.owns(
+                transport == Transport.GRPC
+                        ? GrpcParticipants.endpoint(channel(port), Access.secret(Transport.SECRET), MAX_WAIT)
+                        : HttpEndpoints.participant(
+                                URI.create(transport.url(port)),
+                                HttpAccess.secret(Transport.SECRET),
+                                HttpClient.newHttpClient(),
+                                MAX_WAIT));
+    }
+
+    /** The closing instance has prepared the branch, but its vote was lost with the connection. */
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    void aPrepareThatAnotherInstanceFinishesFirst_getsItsVote(Database kind) {
+        Bookshop db = lifetime.owns(new Bookshop(kind));
+        AtomicInteger runs = new AtomicInteger();
+        XaParticipant<String> closing = ledger(db, runs);
+        XaParticipant<String> other = ledger(db, runs);
+        BranchCall prepare = call("ledger", Operation.TRY, "slow");
+        CompletionStage<BranchReply> lost = closing.call(prepare);
+        assertThat(stepHasBegun).succeedsWithin(MAX_WAIT);
+
+        CompletionStage<BranchReply> retried = other.call(prepare);
+        stepMayEnd.complete(true);
+        assertThat(lost).succeedsWithin(MAX_WAIT).isInstanceOf(BranchReply.Done.class);
+        closing.close();
+
+        assertThat(retried).succeedsWithin(MAX_WAIT).isInstanceOf(BranchReply.Done.class);
+        commit(other, "slow");
+        assertThat(db.effects()).containsExactly("slow");
+        assertThat(runs).hasValue(1);
+    }
+
+    /** A load balancer may send each commit to another instance than its prepare. */
+    @ParameterizedTest
+    @EnumSource(names = {"POSTGRESQL", "MARIADB"})
+    void branchesThatAnotherInstanceCommits_doNotUseUpTheConnections(Database kind) {
+        Bookshop db = lifetime.owns(new Bookshop(kind));
+        XaParticipant<String> preparing = ledger(db, new AtomicInteger());
+        XaParticipant<String> committing = ledger(db, new AtomicInteger());
+        List<String> books = List.of("atlas", "map", "guide");
+
+        for (String book : books) {
+            assertThat(preparing.call(call("ledger", Operation.TRY, book)))
+                    .succeedsWithin(MAX_WAIT)
+                    .isInstanceOf(BranchReply.Done.class);
+            commit(committing, book);
+        }
+
+        assertThat(db.effects()).containsExactlyInAnyOrderElementsOf(books);
+    }
+
+    private void commit(XaParticipant<String> ledger, String book) {
+        BranchCall confirm = call("ledger", Operation.CONFIRM, book);
+        Patiently.await("the commit", MAX_WAIT, () -> orNull(ledger.call(confirm)) instanceof BranchReply.Done);
+    }
+
+    private XaParticipant<String> ledger(Bookshop db, AtomicInteger runs) {
+        XaDatabase database = XaDatabase.of("ledger", WarehouseInstance.xa(db.pool.getJdbcUrl()))
+                .withMaxConnections(2);
+        return lifetime.owns(XaParticipant.on(database, LEDGER, (step, book) -> {
+                    runs.incrementAndGet();
+                    holdIfSlow(note(step.handle().getConnection(), book));
+                })
+                .asks("shop", inquiry -> CompletableFuture.completedStage(new InquiryReply.Undecided()))
+                .askEvery(Duration.ofHours(1))
+                .open());
+    }
+}
