@@ -170,9 +170,9 @@ class BegunInsideStepTest {
     }
 
     @Test
-    void workOfAnXaParticipant_warnsOnce() {
+    void workOfAnXaParticipant_warnsOnce() throws Exception {
         TxnOrigin origin = new TxnOrigin("caller", "first/1", 1, Instant.now().plus(MAX_WAIT));
-        try (Coordkit unusedKit = setup.open();
+        try (Coordkit kit = setup.open();
                 XaParticipant<String> stock = XaParticipant.on(
                                 XaDatabase.of("stock", xa()),
                                 ParticipantType.of("stock", Codec.text()),
@@ -184,6 +184,7 @@ class BegunInsideStepTest {
                                 "order-1", "1", "stock", operation, 1, origin, Payload.of(new byte[0]), "")))
                         .succeedsWithin(MAX_WAIT);
             }
+            kit.awaitIdle(MAX_WAIT);
         }
 
         assertOneWarningOfEachKind("the try of participant 'stock'");
