@@ -631,9 +631,11 @@ enum MySqlDialect implements Dialect {
                 .toList();
     }
 
+    /** Without the cast, MySQL cuts the name to 34 characters in a cursor, as with {@code useCursorFetch}. */
     @Override
     public List<String> searchPath(Statements sql) throws SQLException {
-        return sql.list(row -> row.getString(1), "SELECT DATABASE() FROM DUAL WHERE DATABASE() IS NOT NULL");
+        return sql.list(
+                row -> row.getString(1), "SELECT CAST(DATABASE() AS CHAR(64)) FROM DUAL WHERE DATABASE() IS NOT NULL");
     }
 
     @Override

@@ -60,9 +60,10 @@ final class MySqlXa implements XaServer {
     /** The URL may spell the name with other upper-case and lower-case letters, or have none. */
     @Override
     public Optional<String> schemaName(Statements sql) throws SQLException {
+        // Without the cast, MySQL cuts the name to 34 characters in a cursor, as with useCursorFetch.
         return sql.first(
                 row -> String.valueOf(row.getString(1)),
-                "SELECT IF(@@lower_case_table_names = 0, SCHEMA(), LOWER(SCHEMA()))");
+                "SELECT CAST(IF(@@lower_case_table_names = 0, SCHEMA(), LOWER(SCHEMA())) AS CHAR(64))");
     }
 
     @Override
