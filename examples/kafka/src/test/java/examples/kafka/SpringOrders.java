@@ -46,7 +46,7 @@ class SpringOrders {
     @Bean
     static DefaultErrorHandler repeatUntilItWorks() {
         var handler = new DefaultErrorHandler(new FixedBackOff(1_000, FixedBackOff.UNLIMITED_ATTEMPTS));
-        handler.setClassifications(Map.of(), true); // also repeat a record that cannot be converted
+        handler.setClassifications(Map.of(), true); // also retry a record that cannot be converted
         handler.setRetryListeners((record, failure, attempt) -> log.warn("Attempt {} has failed", attempt, failure));
         return handler;
     }
