@@ -68,6 +68,7 @@ class RollingUpdateTest {
     private Path folder;
 
     private Transport transport;
+    private String query = "";
     private Bookshop warehouseDb;
     private Coordkit shop;
 
@@ -90,6 +91,14 @@ class RollingUpdateTest {
     @CsvSource({"POSTGRESQL, GRPC, HTTP2", "POSTGRESQL, HTTP, HTTP", "MARIADB, GRPC, TCP", "MARIADB, HTTP, HTTP"})
     void noOrderAborts_inFurtherSetUps(Database database, Transport calls, HaProxy.Mode mode) throws Exception {
         update(database, calls, mode);
+    }
+
+    @Tag("variant")
+    @ParameterizedTest
+    @CsvSource({"POSTGRESQL", "MARIADB"})
+    void noOrderAborts_ifTheShopBalancesItsCalls(Database database) throws Exception {
+        query = "?balance=true";
+        update(database, Transport.GRPC, HaProxy.Mode.TCP);
     }
 
     private void update(Database database, Transport calls, HaProxy.Mode mode) throws Exception {
@@ -139,7 +148,7 @@ class RollingUpdateTest {
     }
 
     private String balance(HaProxy.Mode mode, List<Integer> ports) throws IOException {
-        return transport.url(lifetime.owns(HaProxy.start(folder, mode, ports)).port());
+        return transport.url(lifetime.owns(HaProxy.start(folder, mode, ports)).port()) + query;
     }
 
     private void start(Ports ports) throws IOException {
