@@ -80,7 +80,7 @@ final class SignalTable {
         return table;
     }
 
-    /** Another process sends signals and messages to 1 receiver, and then to 16. Takes two minutes. */
+    /** Another process sends signals and messages to 1 receiver, and then to 16. Takes a minute. */
     static SignalTable withReceivers() throws Exception {
         SignalTable table = new SignalTable();
         try (SqlServer server = Database.POSTGRESQL.start()) {
