@@ -634,6 +634,9 @@
                 <!-- These new elements of an annotation have defaults, but japicmp takes them for abstract methods. -->
                 <exclude>io.coordkit.spring.Locked#each()</exclude>
                 <exclude>io.coordkit.spring.Locked#mode()</exclude>
+                <!-- Their outer interface was package-private, so no application could use them. -->
+                <exclude>io.coordkit.lock.sql.ReleaseNotifications$Release</exclude>
+                <exclude>io.coordkit.lock.sql.ReleaseNotifications$Subscription</exclude>
               </excludes>
             </parameter>
             <skip>${compatibility.skip}</skip>
