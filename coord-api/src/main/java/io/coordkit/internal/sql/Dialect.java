@@ -100,6 +100,9 @@ public interface Dialect {
     /** Whether, in auto-commit mode, this driver may run each statement of one text in a transaction of its own. */
     boolean mayCommitBetweenStatements(Connection connection);
 
+    /** The text by which the server describes itself. */
+    String serverVersion(Statements sql) throws SQLException;
+
     /** The largest value that a statement can write. */
     SizeLimit largestValue(Statements sql) throws SQLException;
 

@@ -139,6 +139,11 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
+    public String serverVersion(Statements sql) throws SQLException {
+        return sql.connection().getMetaData().getDatabaseProductVersion();
+    }
+
+    @Override
     public boolean mayCommitBetweenStatements(Connection connection) {
         return true;
     }

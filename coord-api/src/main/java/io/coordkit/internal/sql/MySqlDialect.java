@@ -243,6 +243,11 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
+    public String serverVersion(Statements sql) throws SQLException {
+        return sql.one(row -> String.valueOf(row.getString(1)), "SELECT version()");
+    }
+
+    @Override
     public boolean mayCommitBetweenStatements(Connection connection) {
         return true;
     }

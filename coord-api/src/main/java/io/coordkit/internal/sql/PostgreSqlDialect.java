@@ -162,6 +162,11 @@ enum PostgreSqlDialect implements Dialect {
         return false;
     }
 
+    @Override
+    public String serverVersion(Statements sql) throws SQLException {
+        return sql.one(row -> String.valueOf(row.getString(1)), "SELECT version()");
+    }
+
     /**
      * In simple mode, pgjdbc sends each statement as a query of its own. With {@code stringtype=unspecified}, it has the
      * server describe a statement. If the result has a column of unbounded size, the driver then sends a Sync before that

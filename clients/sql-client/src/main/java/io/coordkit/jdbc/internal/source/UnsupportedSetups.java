@@ -3,7 +3,6 @@ package io.coordkit.jdbc.internal.source;
 import io.coordkit.internal.sql.DriverTypes;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.sql.DatabaseKind;
 import java.sql.SQLException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -80,19 +79,15 @@ public final class UnsupportedSetups {
     }
 
     private static boolean forcesBinaryTransfer(Statements sql) throws SQLException {
-        return sql.dialect().kind() == DatabaseKind.POSTGRESQL
-                && DriverTypes.ask(sql.connection(), "org.postgresql.PGConnection", "getPrepareThreshold")
-                        .filter(threshold -> threshold.equals(-1))
-                        .isPresent();
+        return DriverTypes.ask(sql.connection(), "org.postgresql.PGConnection", "getPrepareThreshold")
+                .filter(threshold -> threshold.equals(-1))
+                .isPresent();
     }
 
     /** The driver's metadata would not do: CockroachDB reports a plain version of PostgreSQL at the login. */
     private static String version(Statements sql) throws SQLException {
-        if (sql.dialect().kind() == DatabaseKind.H2) {
-            return "";
-        }
         try {
-            return sql.one(row -> String.valueOf(row.getString(1)), "SELECT version()");
+            return sql.dialect().serverVersion(sql);
         } catch (SQLException e) {
             if (SqlFailureKind.of(e) == SqlFailureKind.NO_RIGHT) {
                 return ""; // a hardened server may hide its version
