@@ -10,17 +10,17 @@ public final class CommonSetting {
     public static final Setting<String> SCHEMA = TABLE.text("schema")
             .unset("where the connection finds the tables")
             .range("an existing schema")
-            .help("The [schema](../production/databases.md#the-schema-of-the-tables) of all of Coordkit's tables"
-                    + " in SQL databases. Each part can set another one.");
+            .help("The [schema](../production/databases.md#the-schema-of-the-tables) of all of Coordkit's tables in"
+                    + " SQL databases. Each component can set another one.");
     public static final Setting<String> KEY_PREFIX = TABLE.text("key-prefix")
             .range("up to 100 letters, digits and `_ . - : /`")
-            .help("The [prefix](../production/stores.md#sharing-a-store) of all of Coordkit's keys in Redis,"
-                    + " etcd and ZooKeeper. Each part can set another one.");
+            .help("The [prefix](../production/stores.md#sharing-a-store) of all of Coordkit's keys in Redis, etcd and"
+                    + " ZooKeeper. Each component can set another one.");
 
     public static final Setting<Integer> POOL_SIZE = TABLE.number("pool-size", 1)
             .unset("read from the pool")
-            .help("The greatest number of connections of your [pool](../production/pools.md#the-size-of-the-pool)."
-                    + " It applies only if Coordkit cannot read that number.");
+            .help("The maximum size of your [pool](../production/pools.md#the-size-of-the-pool). It applies only if"
+                    + " Coordkit cannot detect the size.");
 
     static final SettingTable IDS = new SettingTable("coordkit.ids.<tag>.");
     public static final Setting<String> ID_TYPE = IDS.text("type", "name")

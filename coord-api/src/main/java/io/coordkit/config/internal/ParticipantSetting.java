@@ -9,16 +9,17 @@ public final class ParticipantSetting {
 
     public static final Setting<Integer> THREADS = TABLE.number("threads", 1)
             .byDefault(8)
-            .help("How many steps of one participant run at once, each with a connection. Unless you set it,"
-                    + " the steps share the [budget of the pool](../production/pools.md#the-connection-budget).");
+            .help("How many steps of one participant run at once, each with a connection. Unless you set it, the"
+                    + " steps share the [connection budget](../production/pools.md#the-connection-budget).");
     public static final Setting<Duration> RESERVATION_TTL = TABLE.duration("reservation-ttl", "10s", "10ms", "1d")
-            .help("How long after a try a participant asks the log for the outcome of an open reservation");
+            .help("How long after a try a participant sends an outcome query, if the reservation is still open");
     public static final Setting<Duration> RETENTION = TABLE.duration("retention", "8d", "1m", null)
-            .help("How long participants recognise repeated calls. It must be longer than the `retention` of all"
-                    + " coordinators. Participants of sagas accept `10m` to `3660d`.");
+            .help("How long participants keep their guard rows, which make retried calls idempotent. It must be"
+                    + " longer than the `retention` of all coordinators. Participants of sagas accept `10m` to"
+                    + " `3660d`.");
     public static final Setting<String> LOG_URL = TABLE.text("logs.<name>.url", "URI")
             .range("as for TCC participants, or `app:name` of a `Tcc` or `InquiryEndpoint`")
-            .help("Where participants ask this log for outcomes");
+            .help("Where participants send outcome queries for this transaction log");
 
     static {
         TABLE.share("logs.<name>.", List.of(TccSetting.SECRET, TccSetting.CA, TccSetting.CERTIFICATE, TccSetting.KEY));

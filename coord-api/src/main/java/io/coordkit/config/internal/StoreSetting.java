@@ -17,11 +17,11 @@ public final class StoreSetting {
     public static final Setting<String> KEYSTORE_PASSWORD =
             TABLE.text("keystore-password").help("The password of the `keystore` file");
     public static final Setting<String> SENTINEL_USER =
-            TABLE.text("sentinel-user").help("Redis: the user name at the sentinels");
+            TABLE.text("sentinel-user").help("Redis: the Sentinel user name");
     public static final Setting<String> SENTINEL_PASSWORD =
-            TABLE.text("sentinel-password").help("Redis: the password at the sentinels");
+            TABLE.text("sentinel-password").help("Redis: the Sentinel password");
     public static final Setting<String> SENTINEL_PASSWORD_FILE = TABLE.text("sentinel-password-file", "file")
-            .help("Redis: a file with that password, which is read for each new connection");
+            .help("Redis: a file with the Sentinel password, which is read for each new connection");
     public static final Setting<String> CLIENT = TABLE.text("client", "name")
             .unset("`redisson` if present, else `lettuce`")
             .range("`redisson`, `lettuce`")
@@ -31,20 +31,21 @@ public final class StoreSetting {
                     + " first one's next renewal.");
     public static final Setting<Integer> REPLICA_ACKS = TABLE.number("replica-acks", 0)
             .byDefault(0)
-            .help("Redis: how many replicas must [acknowledge](lock-stores.md#replica-acknowledgement) each grant,"
-                    + " lease and renewal, so that a failover keeps the lock. Set it in all processes.");
+            .help("Redis: how many replicas must [acknowledge](lock-stores.md#replica-acknowledgement) each"
+                    + " acquisition, lease and renewal, so that a failover keeps the lock. Set it in all processes.");
     public static final Setting<Duration> MAX_TTL = TABLE.duration("max-ttl", "30s", "100ms", "1d")
             .help("Redlock: the longest `ttl` or lease. Set the same value for all clients. A restarted server"
                     + " grants no locks for this time.");
     public static final Setting<Duration> NODE_TIMEOUT = TABLE.duration("node-timeout", "500ms", "10ms", null)
             .range("`10ms` to a quarter of `max-ttl`, and at most half of `ttl`")
-            .help("Redlock: the maximum wait for the answer of one Redis server");
-    public static final Setting<String> USER = TABLE.text("user").help("The user at the store, if its URI names none");
+            .help("Redlock: the timeout for each Redis server");
+    public static final Setting<String> USER =
+            TABLE.text("user").help("The user name for the store, if its URI names none");
     public static final Setting<String> PASSWORD =
-            TABLE.text("password").help("The password at the store, if its URI contains none");
+            TABLE.text("password").help("The password for the store, if its URI contains none");
     public static final Setting<String> PASSWORD_FILE = TABLE.text("password-file", "file")
             .help("A file with the password, which is [read for each new"
-                    + " connection](../production/stores.md#changing-a-password)");
+                    + " connection](../production/stores.md#password-rotation)");
     public static final Setting<String> KEY_PREFIX = TABLE.text("key-prefix")
             .unset("`coordkit.key-prefix`")
             .help("Redis, Redlock, etcd and ZooKeeper: the [prefix](../production/stores.md#sharing-a-store) of"
@@ -52,10 +53,10 @@ public final class StoreSetting {
     public static final Setting<String> SCHEMA = TABLE.text("schema")
             .unset("`coordkit.schema`")
             .range("an existing schema")
-            .help("SQL: the schema of this part's tables; on MySQL and MariaDB, their database");
+            .help("SQL: the schema of this component's tables; on MySQL and MariaDB, their database");
     public static final Setting<String> ERA_FILE = TABLE.text("era-file", "file")
-            .help("Memory: a file that counts the starts of the process, so that fencing tokens continue to rise"
-                    + " after a restart. Its directory must exist.");
+            .help("Memory: a file that counts the process's startups, so that fencing tokens keep increasing after a"
+                    + " restart. Its directory must exist.");
 
     static final List<Setting<?>> OF_DATABASES = List.of(USER, PASSWORD, PASSWORD_FILE, SCHEMA);
     public static final List<Setting<?>> OF_TLS = List.of(CA, KEYSTORE, KEYSTORE_PASSWORD);

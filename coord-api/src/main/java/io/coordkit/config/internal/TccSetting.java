@@ -14,12 +14,12 @@ public final class TccSetting {
     public static final Setting<String> JDBC_URL = TABLE.text("jdbc-url", "URI").help("Another name for `log`");
     public static final Setting<String> HOME = TABLE.identifier("home")
             .byDefault("default")
-            .help("The name of the log. Participants use it to ask for outcomes. If `coordkit.name` is set, that is the"
-                    + " name of the log.");
+            .help("The log name, by which participants address outcome queries. If `coordkit.name` is set, that is"
+                    + " the log name.");
     public static final Setting<String> NAME = TABLE.identifier("name")
             .unset("random")
-            .help("A name that no other running coordinator has. After a restart with the same name, the"
-                    + " coordinator completes its unfinished transactions at once.");
+            .help("The coordinator's name, which must be unique among running coordinators. After a restart with the"
+                    + " same name, the coordinator completes its unfinished transactions at once.");
     public static final Setting<String> PARTICIPANTS = TABLE.text("participants.<name>", "URI")
             .range("`http://host:port/path`, `https://host:port/path`, `grpc://host:port`, `grpcs://host:port`,"
                     + " or a gRPC scheme with a gRPC target")
@@ -36,13 +36,15 @@ public final class TccSetting {
     public static final Setting<String> CERTIFICATE = TABLE.text("endpoints.certificate", "file")
             .range("PEM")
             .help("With TLS: this client's certificate. Set it together with `key`.");
-    public static final Setting<String> KEY =
-            TABLE.text("endpoints.key", "file").range("PEM").help("With TLS: the key of that certificate");
+    public static final Setting<String> KEY = TABLE.text("endpoints.key", "file")
+            .range("PEM")
+            .help("With TLS: the private key of the client's certificate");
     public static final Setting<String> HTTP_CLIENT = TABLE.text("endpoints.http-client", "`app:name`")
             .range("A `java.net.http.HttpClient` that follows no redirects")
-            .help("Your own HTTP client, with its own settings for TLS");
+            .help("Your own HTTP client, with its own TLS settings");
     public static final Setting<Duration> LEASE = TABLE.duration("lease", "10s", "100ms", "1h")
-            .help("The time from a dead coordinator's last renewal until others complete its transactions");
+            .help("How long after a dead coordinator's last lease renewal other coordinators take over its"
+                    + " transactions");
     /**
      * The lower limit is the longest timeout of a transaction. It may run again with the same global id (gid) for that
      * long, and must then get its first outcome.
@@ -51,21 +53,21 @@ public final class TccSetting {
             .help("How long the log keeps finished transactions. The participants' `retention` must be longer.");
 
     public static final Setting<Duration> CALL_TIMEOUT = TABLE.duration("call-timeout", "5s", "10ms", "10m")
-            .help("How long one call to a participant may take before it is repeated");
+            .help("The timeout of a call to a participant, after which it is retried");
     public static final Setting<Duration> LOG_TIMEOUT = TABLE.duration("log-timeout", "30s", "10ms", "10m")
-            .help("The maximum wait for an answer of the log. A caller may get its outcome this much later than"
-                    + " the transaction's own timeout.");
+            .help("The timeout of calls to the transaction log. A caller may get its outcome this much later than the"
+                    + " transaction's own timeout.");
     public static final Setting<Boolean> OWN_WRITES_AS_CALLER = TABLE.flag("own-writes-as-caller", true)
-            .help("Whether [own writes](your-code.md#own-writes) run on the caller's thread. With `false`, they run"
-                    + " on a thread of the coordinator, without the caller's tenant and user.");
+            .help("Whether [local work](your-code.md#local-work) runs on the caller's thread. With `false`, it runs"
+                    + " on a coordinator thread, without the caller's tenant and user.");
     public static final Setting<Duration> RETRY_FIRST =
-            TABLE.duration("retry-first", "100ms", "1ms", "1h").help("The wait after the first failed call");
+            TABLE.duration("retry-first", "100ms", "1ms", "1h").help("The backoff after the first failed call");
     public static final Setting<Duration> RETRY_MAX = TABLE.duration("retry-max", "10s", "1ms", "1h")
             .range("`retry-first` to `1h`")
-            .help("The longest wait between two attempts");
+            .help("The maximum backoff between retries");
     public static final Setting<Integer> MAX_ATTEMPTS = TABLE.number("max-attempts", 1)
             .byDefault(200)
-            .help("How many times a confirm or cancel is tried before the transaction [needs"
+            .help("How many times a confirm or cancel is attempted before the transaction [needs"
                     + " attention](../production/runbook.md#transactions)");
     public static final Setting<Integer> PERMITS =
             TABLE.number("permits", 1).byDefault(64).help("The maximum number of concurrent calls to one participant");

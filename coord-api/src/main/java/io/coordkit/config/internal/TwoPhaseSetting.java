@@ -33,10 +33,10 @@ public final class TwoPhaseSetting {
                     + " transactions wait for up to 5 s, and then fail.");
     public static final Setting<Duration> IDLE_TIMEOUT = TABLE.duration(
                     "databases.<name>.idle-timeout", "1m", "1s", "8h")
-            .help("How long a connection may be without a statement before the server ends it. Not used on H2.");
+            .help("How long a connection may be idle before the server closes it. Not used on H2.");
     public static final Setting<Duration> ANSWER_TIMEOUT = TABLE.duration(
                     "databases.<name>.answer-timeout", "1m", "1s", "8h")
-            .help("How long to wait for an answer of the database before the connection is closed");
+            .help("The timeout for a response from the database, after which the connection is closed");
 
     static {
         TABLE.share("databases.<name>.", List.of(StoreSetting.USER, StoreSetting.PASSWORD, StoreSetting.PASSWORD_FILE));
