@@ -53,42 +53,40 @@ public record CoordkitProperties(
      * Settings of one id generator.
      *
      * @param type The kind of generator
-     * @param store The store that allocates ranges of ids
+     * @param store The store that allocates ID segments
      * @param jdbcUrl Another name for store
-     * @param mode With strict, ids ascend in the whole process. striped is faster, but ids ascend only within
-     *     each thread
-     * @param runway How far ahead ids are fetched
-     * @param maxStep The largest number of ids to fetch at once
-     * @param patience If all fetched ids are used up: how long a caller waits for new ones before it gets an
-     *     exception
-     * @param dailyDigits Ids start again each day
+     * @param mode With strict, IDs ascend in the whole process. striped is faster, but IDs ascend only within each
+     *     thread
+     * @param runway How far ahead IDs are prefetched, to survive an outage of the store
+     * @param maxStep The maximum segment size
+     * @param patience The caller's timeout for a new segment, when all prefetched IDs are used up
+     * @param dailyDigits IDs consist of the date and a daily counter with this many digits
      * @param zone With daily-digits: the time zone in which a new day begins
-     * @param step The smallest number of ids to fetch at once
-     * @param user The user at the store
-     * @param password The password at the store
+     * @param step The minimum segment size
+     * @param user The user name for the store, if its URI names none
+     * @param password The password for the store, if its URI contains none
      * @param table SQL: the kind of table
-     * @param databases SQL, required if store names several databases: the largest number of databases that you
-     *     will ever use
-     * @param floor Redis: a second, durable store that records which ids Redis may issue
-     * @param reserve Redis: how many ids are reserved in the floor store at once
+     * @param databases SQL, required if store names several databases: the maximum number of databases that you will
+     *     ever use
+     * @param floor Redis: a second, durable store that records which IDs Redis may issue
+     * @param reserve Redis: how many IDs are reserved in the floor store at once
      * @param client Redis: the client library for the connections
      * @param ca With TLS: the certificates to trust
-     * @param workerStore The store from which each generator leases its own worker number
-     * @param workerUser The user at the store
-     * @param workerPassword The password at the store
+     * @param workerStore The store from which each generator leases its own worker ID
+     * @param workerUser The user name for the store, if its URI names none
+     * @param workerPassword The password for the store, if its URI contains none
      * @param workerClient Redis: the client library for the connections
      * @param workerCa With TLS: the certificates to trust
-     * @param worker A fixed worker number. ordinal takes the number at the end of the pod's name in a
-     *     Kubernetes StatefulSet
-     * @param datacenter For a fixed worker and a layout with datacenters: the number of the datacenter. worker
-     *     is then the number of the machine in that datacenter
-     * @param layout How many bits of an id hold the time, the worker number and the counter. 41/5/5/12 splits
-     *     the worker number into 5 bits for the datacenter and 5 for the machine. 28/22/13s counts time in
-     *     seconds
-     * @param epoch Ids contain the time that has passed since this instant
-     * @param window How far ahead the worker store reserves times for a generator
-     * @param borrow How far the time in ids may be ahead of the clock if many ids are needed at once
-     * @param horizon Each layout has new ids only for a limited time after the epoch
+     * @param worker A fixed worker ID. ordinal takes the number at the end of the pod's name in a Kubernetes
+     *     StatefulSet
+     * @param datacenter For a fixed worker and a layout with datacenters: the datacenter ID. worker is then the machine
+     *     ID within that datacenter
+     * @param layout How many bits of an ID hold the timestamp, the worker ID and the counter. 41/5/5/12 splits the
+     *     worker ID into 5 bits for the datacenter and 5 for the machine. 28/22/13s counts time in seconds
+     * @param epoch The instant from which the timestamps in IDs count
+     * @param window How far ahead the worker store reserves timestamps for a generator
+     * @param borrow How far timestamps may run ahead of the clock during a burst
+     * @param horizon The generator fails at startup if the layout's timestamp bits would overflow within this time
      */
     public record Ids(
             @Nullable String type,
@@ -196,11 +194,11 @@ public record CoordkitProperties(
      * A database that transactions write to.
      *
      * @param jdbcUrl A database that transactions write to
-     * @param user The user at the store
-     * @param password The password at the store
+     * @param user The user name for the store, if its URI names none
+     * @param password The password for the store, if its URI contains none
      * @param maxConnections How many transactions of this coordinator may use the database at the same time
-     * @param idleTimeout How long a connection may be without a statement before the server ends it
-     * @param answerTimeout How long to wait for an answer of the database before the connection is closed
+     * @param idleTimeout How long a connection may be idle before the server closes it
+     * @param answerTimeout The timeout for a response from the database, after which the connection is closed
      */
     public record Database(
             @Nullable String jdbcUrl,
