@@ -15,7 +15,7 @@ public enum Runbook {
     PREPARED_BRANCH("a-branch-stays-prepared"),
     ENDING_BY_SQL("coordctl-cannot-end-a-prepared-branch"),
     DIVERGENCE("the-databases-may-differ"),
-    OUTSIDE_BRANCH("an-outside-branch-needs-attention"),
+    OUTSIDE_BRANCH("an-external-branch-needs-attention"),
     SAGA("a-saga-needs-attention"),
     UNFINISHED_SAGA("a-saga-does-not-move"),
     MISSING_DEFINITION("no-process-can-run-a-saga"),

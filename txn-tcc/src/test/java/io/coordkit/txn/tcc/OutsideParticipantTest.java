@@ -261,7 +261,7 @@ class OutsideParticipantTest {
                     "the mark", LONG, () -> !tcc.admin().needingAttention(1).isEmpty());
             assertThat(logged.toString(StandardCharsets.UTF_8))
                     .contains("gid=order-17", "coordctl outside show order-17/1")
-                    .contains("See docs/production/runbook.md#an-outside-branch-needs-attention")
+                    .contains("See docs/production/runbook.md#an-external-branch-needs-attention")
                     .contains(service.keys());
 
             BranchAdmin admin = opened.get(0).admin();

@@ -12,7 +12,8 @@ export async function runbookView(view, entry) {
   fill(view, element('section', {}, title('Runbook'), content));
   try {
     fill(content, blocks((await file('runbook.md')).replaceAll('\r', '').replace(/^# .*/, '')));
-    const heading = [...content.querySelectorAll('[data-entry]')].find(each => each.dataset.entry === entry);
+    const heading = [...content.querySelectorAll('[data-entries]')]
+      .find(each => each.dataset.entries.split(' ').includes(entry));
     heading?.focus();
     heading?.scrollIntoView();
   } catch (error) {
@@ -23,14 +24,18 @@ export async function runbookView(view, entry) {
 /** A block of code, or the lines up to an empty one. Indented lines after that still belong to an item of a list. */
 const BLOCK = /^```\w*\n([^]*?)\n```$|^.+(?:\n.+|\n\n(?: {2}|\d+\. ).+)*/gm;
 
+/** A renamed heading follows its old anchor, to which the messages of older releases link. */
+const HEADING = /^(?:<a id="([\w-]+)"><\/a>\n)?(#+) (.*)/;
+
 const blocks = markdown => [...markdown.matchAll(BLOCK)]
   .map(([lines, code]) => code === undefined ? block(lines) : element('pre', {}, code));
 
 function block(lines) {
-  const [, marks, heading] = lines.match(/^(#+) (.*)/) ?? [];
+  const [, oldEntry, marks, heading] = lines.match(HEADING) ?? [];
   if (heading) {
     const entry = heading.toLowerCase().replace(/[^a-z0-9 -]/g, '').replaceAll(' ', '-');
-    return element(`h${marks.length + 1}`, {'data-entry': entry, tabindex: -1}, heading);
+    const entries = oldEntry ? `${entry} ${oldEntry}` : entry;
+    return element(`h${marks.length + 1}`, {'data-entries': entries, tabindex: -1}, heading);
   }
   if (lines.startsWith('|')) {
     const [columns, , ...rows] = lines.split('\n').map(row => row.slice(2, -2).split(' | '));
