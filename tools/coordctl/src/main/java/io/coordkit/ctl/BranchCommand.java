@@ -29,12 +29,13 @@ import picocli.CommandLine.Spec;
         })
 abstract class BranchCommand {
     private static final String ID =
-            "The gid and the branch, such as order-17/1. Put -- before one that begins with -.";
+            "The transaction ID and the branch number, such as order-17/1. Put -- before an ID that"
+                    + " begins with -.";
 
-    @Command(name = "outside", description = "Show, stop and settle the branches that call outside services.")
+    @Command(name = "outside", description = "Show, stop and resolve TCC branches that call external services.")
     static final class Outside extends BranchCommand {}
 
-    @Command(name = "reservation", description = "Show, stop and settle the branches of other TCC participants.")
+    @Command(name = "reservation", description = "Show, stop and resolve TCC branches that only write to a database.")
     static final class Reservations extends BranchCommand {}
 
     abstract static class OnBranches implements Subcommand {
@@ -54,13 +55,10 @@ abstract class BranchCommand {
 
     @Command(name = "ls", description = "List the branches that are open or need attention.")
     static final class Ls extends OnBranches {
-        @Option(names = "--state", paramLabel = "attention", description = "Only those that need an operator.")
+        @Option(names = "--state", paramLabel = "attention", description = "Only branches that need attention.")
         private String state = "";
 
-        @Option(
-                names = "--participant",
-                paramLabel = "P",
-                description = "Only those of the participant with this name.")
+        @Option(names = "--participant", paramLabel = "P", description = "Only branches of this participant.")
         private String participant = "";
 
         @Mixin
@@ -95,13 +93,13 @@ abstract class BranchCommand {
                 names = "--reason",
                 paramLabel = "TEXT",
                 required = true,
-                description = "Why, in at most 300 characters. The branch keeps it with your name.")
+                description = "The reason, at most 300 characters. It is stored with your name.")
         private String reason = "";
 
         @Option(
                 names = "--if-revision",
                 paramLabel = "R",
-                description = "Refuse unless the branch still has this revision, which show prints.")
+                description = "Act only if the branch still has this revision, which show prints.")
         String revision = "";
 
         int act(CommandContext call, String action, Optional<Payload> result) throws InterruptedException {
@@ -110,7 +108,7 @@ abstract class BranchCommand {
         }
     }
 
-    @Command(name = "stop", description = "End the repeats of a call, so that you can check and settle it.")
+    @Command(name = "stop", description = "Stop retrying a call, so that you can check it and resolve it manually.")
     static final class Stop extends Change {
         @Override
         public int run(CommandContext call) throws InterruptedException {
@@ -118,7 +116,7 @@ abstract class BranchCommand {
         }
     }
 
-    @Command(name = "retry", description = "Repeat a stopped call. If you have changed data, settle it instead.")
+    @Command(name = "retry", description = "Retry a stopped call. If you have changed data, use settle instead.")
     static final class Retry extends Change {
         @Override
         public int run(CommandContext call) throws InterruptedException {
@@ -126,7 +124,9 @@ abstract class BranchCommand {
         }
     }
 
-    @Command(name = "settle", description = "Choose what Coordkit does next with a stopped call. Needs --if-revision.")
+    @Command(
+            name = "settle",
+            description = "Resolve a stopped call manually: choose what Coordkit does next. Requires --if-revision.")
     static final class Settle extends Change {
         @Mixin
         private final SettleOptions settlement = new SettleOptions();

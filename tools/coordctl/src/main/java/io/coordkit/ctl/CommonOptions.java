@@ -41,7 +41,7 @@ final class CommonOptions {
             paramLabel = "table|json",
             order = 104,
             scope = ScopeType.INHERIT,
-            description = "The format of the data. Default: table.")
+            description = "The output format. Default: table.")
     Format format = Format.TABLE;
 
     @Option(
@@ -57,7 +57,7 @@ final class CommonOptions {
             names = {"-v", "--verbose"},
             order = 106,
             scope = ScopeType.INHERIT,
-            description = "Also print stack traces and the messages of drivers.")
+            description = "Also print stack traces and the drivers' log messages.")
     boolean verbose;
 
     @Option(
@@ -83,7 +83,8 @@ final class CommonOptions {
             paramLabel = "KEY=VALUE",
             order = 103,
             scope = ScopeType.INHERIT,
-            description = "One setting, such as coordkit.tcc.home=orders. It wins over files and variables.")
+            description =
+                    "One setting, such as coordkit.tcc.home=orders. It overrides files and environment variables.")
     void addAssignment(String assignment) {
         assignments.add(assignment);
     }
@@ -93,8 +94,8 @@ final class CommonOptions {
             paramLabel = "NAME",
             order = 103,
             scope = ScopeType.INHERIT,
-            description =
-                    "A file, an import or a key that coordctl has refused, and that changes no store. Also: COORDCTL_IGNORE.")
+            description = "Ignore a file, import or key that coordctl has rejected, if it affects no store. Also:"
+                    + " COORDCTL_IGNORE.")
     void addIgnored(String name) {
         ignored.add(name);
     }

@@ -23,10 +23,12 @@ final class ConsoleCommand implements Subcommand {
     @Option(names = "--port", paramLabel = "PORT", description = "The port on 127.0.0.1. Default: any free one.")
     private int port;
 
-    @Option(names = "--actions", description = "Allow actions such as retry. Without it, the page only shows.")
+    @Option(names = "--actions", description = "Allow actions such as retry. Default: read-only.")
     private boolean actions;
 
-    @Option(names = "--data", description = "Show requests, inputs, results and messages. They may be personal.")
+    @Option(
+            names = "--data",
+            description = "Show requests, inputs, results and messages. They may contain personal data.")
     private boolean data;
 
     @Override

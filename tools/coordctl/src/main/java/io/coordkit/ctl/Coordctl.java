@@ -25,9 +25,9 @@ import picocli.CommandLine.UnmatchedArgumentException;
 /** The command for operators. It reads and changes the stores directly, so it also works while the application is down. */
 @Command(
         name = "coordctl",
-        description =
-                "Shows and resolves the locks, ids, transactions, sagas and messages of an application that uses Coordkit. It works"
-                        + " on the stores directly, also while the application is down.",
+        description = "Inspects and repairs the locks, IDs, transactions, sagas and messages of an application"
+                + " that uses Coordkit. It connects directly to the stores, so it works while the"
+                + " application is down.",
         subcommands = {
             LockCommand.class,
             TxnCommand.class,
@@ -52,12 +52,12 @@ import picocli.CommandLine.UnmatchedArgumentException;
             "  export COORDCTL_CONFIG=application.yml",
             "  coordctl txn show GID     which participant has failed, and why",
             "  coordctl txn retry GID    after you have repaired that participant",
-            "  coordctl txn force --help if the participant is lost for ever",
+            "  coordctl txn force --help if the participant is permanently lost",
             "",
             "For a saga or a message, begin with saga show ID or message show ID.",
             "",
-            "Exit codes: 0 done, 1 failed, 2 called wrongly, 3 not found, 4 busy,",
-            "5 the store is unreachable."
+            "Exit codes: 0 done, 1 failed, 2 invalid arguments or settings, 3 not found,",
+            "4 busy or changed, 5 the store is unreachable."
         })
 public final class Coordctl {
     @Mixin

@@ -8,13 +8,15 @@ import picocli.CommandLine.Option;
 
 /** The options by which an operator asks for the application's own data of an item, as a mixin. */
 final class DataOptions {
-    @Option(names = "--data", description = "Also print its requests, input, results or message. They may be personal.")
+    @Option(
+            names = "--data",
+            description = "Also print the requests, input, results or message. They may contain personal data.")
     private boolean prints;
 
     @Option(
             names = "--save-data",
             paramLabel = "FOLDER",
-            description = "Write the bytes of each of these values to a new file in this folder.")
+            description = "Save each request, input, result or message to a new file in this folder.")
     private @Nullable Path folder;
 
     /** Writes the files, if any. Empty if no option asks for the data. */

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
         description = "Check the settings and all stores for production. Changes nothing.",
         footer = {
             "",
-            "Levels: ok, warning, problem, unchecked (the store did not tell).",
+            "Levels: ok, warning, problem, unchecked (the store gave no information).",
             "Exit codes: 0 no problem, 1 a problem, 5 the only problems are stores",
             "that do not answer."
         })
@@ -27,7 +27,7 @@ final class DoctorCommand implements Subcommand {
     @Option(names = "--strict", description = "Also exit with 1 for a warning, and for what could not be checked.")
     private boolean strict;
 
-    @Option(names = "--timeout", paramLabel = "D", description = "The maximum wait for one answer. Default: 5s.")
+    @Option(names = "--timeout", paramLabel = "D", description = "The timeout for each response. Default: 5s.")
     private Duration timeout = Duration.ofSeconds(5);
 
     @Override

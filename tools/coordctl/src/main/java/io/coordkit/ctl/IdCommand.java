@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 /** Groups the commands for ids. */
 @Command(
         name = "id",
-        description = "Decode ids, and show worker numbers and what is left.",
+        description = "Decode IDs, and show worker IDs and how many IDs are left.",
         subcommands = {IdDecodeCommand.class, IdCommand.Tags.class, IdCommand.Workers.class, IdCommand.Ranges.class})
 final class IdCommand {
     /** Returns the views of all tags in the application's settings. */
@@ -41,7 +41,7 @@ final class IdCommand {
 
     /** A command that lists the rows of all tags, or of one. */
     abstract static class Listed implements Subcommand {
-        @Option(names = "--tag", paramLabel = "TAG", description = "Only the ids of this tag. Needed with --uri.")
+        @Option(names = "--tag", paramLabel = "TAG", description = "Only this sequence. Required with --uri.")
         @Nullable
         String tag;
 
@@ -77,7 +77,7 @@ final class IdCommand {
         }
     }
 
-    @Command(name = "ls", description = "List the tags, and when each Snowflake layout is used up.")
+    @Command(name = "ls", description = "List the sequences, and when each Snowflake layout is exhausted.")
     static final class Tags extends Listed {
         @Override
         public int run(CommandContext call) throws InterruptedException {
@@ -85,7 +85,7 @@ final class IdCommand {
         }
     }
 
-    @Command(name = "workers", description = "List the leased worker numbers, with their holders and reserved times.")
+    @Command(name = "workers", description = "List the leased worker IDs, with their holders and reserved timestamps.")
     static final class Workers extends Listed {
         @Override
         public int run(CommandContext call) throws InterruptedException {
@@ -93,7 +93,7 @@ final class IdCommand {
         }
     }
 
-    @Command(name = "ranges", description = "List the next id of each store of ranges, and how many ids are left.")
+    @Command(name = "ranges", description = "List the next ID of each segment store, and how many IDs are left.")
     static final class Ranges extends Listed {
         @Override
         public int run(CommandContext call) throws InterruptedException {

@@ -16,15 +16,17 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** Prints the parts of an id. */
-@Command(name = "decode", description = "Print the time, the worker and the sequence in an id. No store is asked.")
+@Command(
+        name = "decode",
+        description = "Print the timestamp, worker ID and sequence number of a Snowflake ID. Needs no store.")
 final class IdDecodeCommand implements Subcommand {
-    @Parameters(paramLabel = "ID", description = "A number, or a text id such as ord_0QyK1xUv3Zk.")
+    @Parameters(paramLabel = "ID", description = "A number, or a text ID such as ord_0QyK1xUv3Zk.")
     String text = "";
 
     @Option(
             names = "--tag",
             paramLabel = "TAG",
-            description = "Take the layout and the epoch from the settings of this tag. Default: the only tag.")
+            description = "Use the layout and epoch of this sequence. Default: the only configured sequence.")
     @Nullable
     String tag;
 
@@ -35,21 +37,21 @@ final class IdDecodeCommand implements Subcommand {
     @Nullable
     String layout;
 
-    @Option(names = "--epoch", paramLabel = "INSTANT", description = "The time from which the ids count.")
+    @Option(names = "--epoch", paramLabel = "INSTANT", description = "The instant from which the timestamps count.")
     @Nullable
     String epoch;
 
     @Option(
             names = "--format",
             paramLabel = "FORMAT",
-            description = "decimal, base62 or crockford32. Default: what the id looks like.")
+            description = "decimal, base62 or crockford32. Default: detected from the ID.")
     @Nullable
     IdFormat format;
 
     @Option(
             names = "--prefix",
             paramLabel = "TEXT",
-            description = "The text before the digits. Default: all up to the last underscore.")
+            description = "The text before the digits. Default: everything up to the last underscore.")
     @Nullable
     String prefix;
 

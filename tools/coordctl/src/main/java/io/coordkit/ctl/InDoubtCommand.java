@@ -16,8 +16,8 @@ import picocli.CommandLine.Command;
 @Command(
         name = "in-doubt",
         description = {
-            "List the prepared branches of two-phase commit, with what the log says about each, and what to do.",
-            "A prepared branch keeps its locks. Without 'end', this command ends no branch."
+            "List the prepared (in-doubt) branches of two-phase commit, with the logged decision and" + " what to do.",
+            "A prepared branch holds its row locks. Only 'in-doubt end' commits or rolls it back."
         },
         subcommands = InDoubtEndCommand.class)
 final class InDoubtCommand implements Subcommand {

@@ -28,18 +28,18 @@ import picocli.CommandLine.Parameters;
         name = "end",
         description = {
             "Commit or roll back the prepared branches of a transaction, as the log has decided.",
-            "An undecided transaction is refused until its deadline, and then aborted. Only if the log is lost do you"
-                    + " decide yourself, with --log-lost."
+            "For an undecided transaction, this command fails before the deadline, and aborts the"
+                    + " transaction after it. You choose the outcome only if the log is lost, with --log-lost."
         })
 final class InDoubtEndCommand implements Subcommand {
-    @Parameters(paramLabel = "GID", description = "The transaction's id. Put -- before one that begins with -.")
+    @Parameters(paramLabel = "GID", description = "The transaction ID. Put -- before an ID that begins with -.")
     private String gid = "";
 
     @Option(
             names = "--reason",
             paramLabel = "TEXT",
             required = true,
-            description = "Why, in at most 300 characters. The log keeps it with your name.")
+            description = "The reason, at most 300 characters. It is stored with your name.")
     private String reason = "";
 
     @Option(names = "--commit", description = "With --log-lost: commit the branches.")
@@ -57,7 +57,8 @@ final class InDoubtEndCommand implements Subcommand {
     @Option(
             names = "--participant",
             paramLabel = "BRANCH=NAME",
-            description = "The coordinator's name for the participant that has this branch, if in-doubt asks for it.")
+            description = "The participant that has this branch, by its name at the coordinator. Needed only if"
+                    + " in-doubt asks for it.")
     private Map<String, String> participants = new HashMap<>();
 
     @Override

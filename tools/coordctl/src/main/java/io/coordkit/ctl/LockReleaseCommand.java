@@ -19,9 +19,9 @@ import picocli.CommandLine.Option;
 @Command(
         name = "release",
         description = {
-            "Take a lock from its holder.",
-            "The holder learns of this within a third of its TTL, with your name and your reason. The next client"
-                    + " gets the lock only after that, or when the time left is over."
+            "Force the release of a lock.",
+            "The holder loses the lock within a third of its TTL, and is told your name and reason."
+                    + " The next client acquires the lock only after that, or when the lock expires."
         })
 final class LockReleaseCommand implements Subcommand {
     /** The words for a missing right differ between the versions of Redis, and inside a script. */
@@ -36,15 +36,16 @@ final class LockReleaseCommand implements Subcommand {
     @Option(
             names = "--token",
             paramLabel = "TOKEN",
-            description = "The token that 'lock show' has printed. If the lock has got another holder since, nothing"
-                    + " happens, and the exit code is 4. Readers share a token, so later readers lose the lock too.")
+            description = "The fencing token that 'lock show' printed. If the lock has a new holder by now,"
+                    + " nothing happens, and the exit code is 4. Readers share a token, so later readers lose"
+                    + " the lock too.")
     @Nullable
     Long token;
 
     @Option(
             names = "--now",
-            description = "Let the next client have the lock at once. The holder continues to work for up to a third"
-                    + " of its TTL. Until then, only fencing tokens protect the data.")
+            description = "Let the next client acquire the lock at once. The old holder keeps running for up to a"
+                    + " third of its TTL. During that time, only fencing tokens protect the data.")
     boolean now;
 
     @Override

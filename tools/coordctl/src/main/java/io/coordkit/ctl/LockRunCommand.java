@@ -38,7 +38,7 @@ import picocli.CommandLine.Spec;
 @Command(
         name = "run",
         customSynopsis = "coordctl lock run [OPTIONS] NAME -- COMMAND...",
-        description = "Run a command under a lock, and end it if the lock is lost.",
+        description = "Run a command under a lock, and terminate it if the lock is lost.",
         footer = {
             "",
             "The command gets the fencing token in the variable COORDKIT_LOCK_TOKEN.",
@@ -65,14 +65,14 @@ final class LockRunCommand implements Subcommand {
     @Option(
             names = "--at-least",
             paramLabel = "D",
-            description = "Keep the lock for this time even if the command ends earlier, so that a machine with a late"
-                    + " clock does not repeat the job.")
+            description = "Hold the lock for at least this long, even if the command exits earlier, so that a"
+                    + " machine whose clock is behind does not run the job again.")
     private Duration atLeast = Duration.ZERO;
 
     @Option(
             names = "--grace",
             paramLabel = "D",
-            description = "The longest time between SIGTERM and SIGKILL for the command. Default: 10s.")
+            description = "The grace period between SIGTERM and SIGKILL. Default: 10s.")
     private Duration grace = Duration.ofSeconds(10);
 
     @Option(names = "--skip-if-busy", description = "If the lock is busy, print nothing and exit with 0.")

@@ -45,13 +45,13 @@ final class MessageCommand {
                 description = "attention (has failed, and blocks its key) or skipped.")
         private String state = "";
 
-        @Option(names = "--destination", paramLabel = "NAME", description = "Only those for this destination.")
+        @Option(names = "--destination", paramLabel = "NAME", description = "Only messages for this destination.")
         private String destination = "";
 
-        @Option(names = "--key", paramLabel = "KEY", description = "Only those with this key.")
+        @Option(names = "--key", paramLabel = "KEY", description = "Only messages with this key.")
         private String key = "";
 
-        @Option(names = "--older-than", paramLabel = "D", description = "Only those written so long ago, such as 5m.")
+        @Option(names = "--older-than", paramLabel = "D", description = "Only messages older than this, such as 5m.")
         private Duration olderThan = Duration.ZERO;
 
         @Mixin
@@ -74,7 +74,7 @@ final class MessageCommand {
 
     @Command(name = "show", description = "Show one message, what is wrong, and what to do.")
     static final class Show implements Subcommand {
-        @Parameters(paramLabel = "ID", description = "The message's id.")
+        @Parameters(paramLabel = "ID", description = "The message ID.")
         private String id = "";
 
         @Mixin
@@ -86,18 +86,18 @@ final class MessageCommand {
         }
     }
 
-    @Command(name = "retry", description = "End the wait before the next attempt of messages that have failed.")
+    @Command(name = "retry", description = "Retry failed messages now, without waiting for the backoff.")
     static final class Retry implements Subcommand {
-        @Parameters(paramLabel = "ID", description = "The messages' ids.")
+        @Parameters(paramLabel = "ID", description = "The message IDs.")
         private final List<String> ids = new ArrayList<>();
 
         @Option(
                 names = "--destination",
                 paramLabel = "NAME",
-                description = "Retry all that have failed for this destination.")
+                description = "Retry all failed messages of this destination.")
         private String destination = "";
 
-        @Option(names = "--reason", paramLabel = "TEXT", description = "Why. It is logged with your name.")
+        @Option(names = "--reason", paramLabel = "TEXT", description = "The reason. It is logged with your name.")
         private String reason = BulkAction.NO_REASON;
 
         @Override
@@ -113,32 +113,32 @@ final class MessageCommand {
     @Command(
             name = "skip",
             description = {
-                "Give a message up for good, so that the later messages of its key continue.",
+                "Skip a message permanently, so that later messages with its key are delivered.",
                 "An earlier attempt may have reached the destination."
             })
     static final class Skip implements Subcommand {
-        @Parameters(paramLabel = "ID", description = "The message's id.")
+        @Parameters(paramLabel = "ID", description = "The message ID.")
         private String id = "";
 
         @Option(
                 names = "--reason",
                 paramLabel = "TEXT",
                 required = true,
-                description = "Why, in at most 300 characters. The outbox keeps it with your name.")
+                description = "The reason, at most 300 characters. It is stored with your name.")
         private String reason = "";
 
         @Option(
                 names = "--if-revision",
                 paramLabel = "R",
-                description =
-                        "Refuse unless the message still has this revision, which message show prints. A repeat of the same failure keeps it.")
+                description = "Act only if the message still has this revision, which message show prints. A retry"
+                        + " that fails with the same error keeps the revision.")
         private String revision = "";
 
         @Option(
                 names = "--if-failures",
                 paramLabel = "N",
-                description =
-                        "Refuse unless the message still has this number of failures. Each repeat changes it, so prefer --if-revision.")
+                description = "Act only if the message still has this number of failures. Each failed retry changes"
+                        + " the number, so prefer --if-revision.")
         private String failures = "";
 
         @Override

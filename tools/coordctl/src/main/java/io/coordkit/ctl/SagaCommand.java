@@ -24,7 +24,7 @@ import picocli.CommandLine.Spec;
 /** Groups the commands for sagas. */
 @Command(
         name = "saga",
-        description = "Show, retry, cancel and abandon sagas, settle their calls, and send their signals.",
+        description = "Show, retry, cancel and abandon sagas, resolve their calls, and send their signals.",
         subcommands = {
             SagaCommand.Ls.class,
             SagaCommand.Show.class,
@@ -37,11 +37,11 @@ import picocli.CommandLine.Spec;
             SagaCommand.Abandon.class
         })
 final class SagaCommand {
-    private static final String ID = "The saga's id. Put -- before one that begins with -.";
+    private static final String ID = "The saga ID. Put -- before an ID that begins with -.";
 
     private SagaCommand() {}
 
-    @Command(name = "ls", description = "List the sagas, the earliest start first.")
+    @Command(name = "ls", description = "List the sagas, oldest first.")
     static final class Ls implements Subcommand {
         @Option(
                 names = "--state",
@@ -51,16 +51,16 @@ final class SagaCommand {
                         "attention (needs an operator), unfinished, running, compensating, completed, compensated or abandoned.")
         private String state = "";
 
-        @Option(names = "--name", paramLabel = "NAME", description = "Only those of the definition with this name.")
+        @Option(names = "--name", paramLabel = "NAME", description = "Only sagas of the definition with this name.")
         private String name = "";
 
-        @Option(names = "--older-than", paramLabel = "D", description = "Only those started so long ago, such as 5m.")
+        @Option(names = "--older-than", paramLabel = "D", description = "Only sagas older than this, such as 5m.")
         private Duration olderThan = Duration.ZERO;
 
         @Option(
                 names = "--participant",
                 paramLabel = "P",
-                description = "Only those with this participant. With --state attention, those that wait for it.")
+                description = "Only sagas with this participant. With --state attention, only those that wait for it.")
         private String participant = "";
 
         @Mixin
@@ -106,30 +106,34 @@ final class SagaCommand {
     @Command(
             name = "retry",
             description = {
-                "Let a process repeat the current action or compensation of these sagas.",
+                "Retry the current action or compensation of these sagas.",
                 "Remove the cause first. A running process begins within a few seconds. If none is running, the next one that starts does so.",
-                "A saga whose signal is overdue waits for it again. A retry ends no wait."
+                "If a signal has timed out, the saga waits for it again. A retry does not cut short a"
+                        + " sleep or a wait for a signal."
             })
     static final class Retry implements Subcommand {
-        @Parameters(paramLabel = "ID", description = "The sagas' ids. Put -- before one that begins with -.")
+        @Parameters(paramLabel = "ID", description = "The saga IDs. Put -- before an ID that begins with -.")
         private final List<String> ids = new ArrayList<>();
 
-        @Option(names = "--name", paramLabel = "NAME", description = "Retry all of this name that need attention.")
+        @Option(
+                names = "--name",
+                paramLabel = "NAME",
+                description = "Retry all sagas of this name that need attention.")
         private String name = "";
 
         @Option(
                 names = "--participant",
                 paramLabel = "P",
-                description = "Retry all that need attention and wait for this participant.")
+                description = "Retry all sagas that need attention and wait for this participant.")
         private String participant = "";
 
         @Option(
                 names = "--checked",
-                description =
-                        "Run the call again, even if that could do its work twice. Needs one id and --reason. Prefer the command that saga show prints.")
+                description = "Retry even if the call could take effect twice. Requires a single ID and --reason."
+                        + " Prefer the command that saga show prints.")
         private boolean checked;
 
-        @Option(names = "--reason", paramLabel = "TEXT", description = "Why. The saga keeps it with your name.")
+        @Option(names = "--reason", paramLabel = "TEXT", description = "The reason. It is stored with your name.")
         private String reason = BulkAction.NO_REASON;
 
         @Override
@@ -155,13 +159,13 @@ final class SagaCommand {
                 names = "--reason",
                 paramLabel = "TEXT",
                 required = true,
-                description = "Why, in at most 300 characters. The saga keeps it with your name.")
+                description = "The reason, at most 300 characters. It is stored with your name.")
         private String reason = "";
 
         @Option(
                 names = "--if-revision",
                 paramLabel = "R",
-                description = "Refuse unless the saga still has this revision, which saga show prints.")
+                description = "Act only if the saga still has this revision, which saga show prints.")
         private String revision = "";
 
         int run(CommandContext call, String action) throws InterruptedException {
@@ -179,8 +183,8 @@ final class SagaCommand {
     @Command(
             name = "stop",
             description = {
-                "End the repeats of a saga's current call, so that you can check and settle it.",
-                "A call to another service that has begun may still take effect. saga retry lets the saga continue."
+                "Stop retrying a saga's current call, so that you can check it and resolve it manually.",
+                "A call in flight to another service may still take effect. saga retry resumes the saga."
             })
     static final class Stop implements Subcommand {
         @Mixin
@@ -195,8 +199,9 @@ final class SagaCommand {
     @Command(
             name = "settle",
             description = {
-                "Choose what Coordkit does next with the stopped call of a saga.",
-                "First run saga show, which names the call and prints this command. Then check the call."
+                "Resolve a saga's stopped call manually: choose what Coordkit does next.",
+                "First run saga show, which names the call and prints this command. Then check whether"
+                        + " the call took effect."
             })
     static final class Settle implements Subcommand {
         @Mixin
@@ -226,7 +231,10 @@ final class SagaCommand {
             name = "signal",
             description = {
                 "Send the signal that a saga waits for, or replace an unreadable value. First run saga show, which names the signal and prints this command.",
-                "The value must have the identity that the application would send, such as the payment's id. If the signal has no identity, the whole value must be equal. Otherwise a later signal fails in the application, and a person must then compare the two."
+                "The value must contain the same identity, such as the payment ID, that the application"
+                        + " would send. If the signal defines no identity, the whole value must be equal."
+                        + " Otherwise the real signal fails in the application if it arrives later, and you must"
+                        + " compare the two manually."
             })
     static final class Signal implements Subcommand {
         @Mixin
@@ -235,13 +243,13 @@ final class SagaCommand {
         @Option(
                 names = "--value",
                 paramLabel = "TEXT",
-                description = "The signal's value, as its codec writes it in UTF-8.")
+                description = "The signal's value, in its codec's format (UTF-8).")
         private @Nullable String text;
 
         @Option(
                 names = "--value-file",
                 paramLabel = "FILE",
-                description = "As --value, but with all bytes of this file, also a last line end.")
+                description = "Read the value from this file, byte for byte, including a trailing newline.")
         private @Nullable Path file;
 
         @Override
@@ -263,7 +271,7 @@ final class SagaCommand {
             name = "cancel",
             description = {
                 "Abort a saga, so that its steps and its accepted signals are compensated.",
-                "This is refused once a step that cannot be undone has begun."
+                "The command is rejected once a step that cannot be undone has begun."
             })
     static final class Cancel implements Subcommand {
         @Mixin
@@ -278,8 +286,9 @@ final class SagaCommand {
     @Command(
             name = "abandon",
             description = {
-                "End a saga for good, without compensating anything.",
-                "Steps that are done stay done, and a call that has begun may still take effect. Accepted signals are not compensated. Repair the data yourself."
+                "End a saga permanently, without compensation.",
+                "Completed steps stay in effect, and a call in flight may still take effect. Accepted"
+                        + " signals are not compensated. Repair the data manually."
             })
     static final class Abandon implements Subcommand {
         @Mixin

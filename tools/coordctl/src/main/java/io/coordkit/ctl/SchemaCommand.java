@@ -17,13 +17,13 @@ import picocli.CommandLine.Option;
         description = "Print the SQL that creates Coordkit's tables, for administrators.",
         footer = {
             "",
-            "Parts:",
+            "Components, for --part:",
             "  locks   locks in a database",
-            "  ids     ranges of ids and worker numbers",
+            "  ids     ID segments and worker IDs",
             "  log     the transaction log of TCC and two-phase commit",
             "  tcc     the database of a TCC participant",
             "  xa      a database that takes part in two-phase commits",
-            "  sagas   sagas, and the guard of their participants",
+            "  sagas   sagas, and their participants' guard table",
             "  outbox  the outbox and the inboxes",
             "",
             "Example:",
@@ -36,7 +36,7 @@ final class SchemaCommand implements Subcommand {
             description = "postgresql, mysql (also for MariaDB) or h2. Default: postgresql.")
     private DatabaseKind kind = DatabaseKind.POSTGRESQL;
 
-    @Option(names = "--part", paramLabel = "PART", split = ",", description = "Only these parts. Default: all.")
+    @Option(names = "--part", paramLabel = "PART", split = ",", description = "Only these components. Default: all.")
     private List<SchemaPart> parts = new ArrayList<>();
 
     @Option(names = "--schema", paramLabel = "NAME", description = "Create the tables in this existing schema.")

@@ -14,7 +14,7 @@ import picocli.CommandLine.Command;
 @Command(
         name = "settings",
         description = "Show the effective settings, their origins, and the stores. Hides secrets, and changes nothing.",
-        footer = {"", "Compare the stores with the lines 'Store of ...' that the application logs", "at its start."})
+        footer = {"", "Compare the stores with the lines 'Store of ...' that the application logs", "at startup."})
 final class SettingsCommand implements Subcommand {
     @Override
     public int run(CommandContext call) {

@@ -21,10 +21,13 @@ final class SettleOptions {
     @Option(
             names = "--result",
             paramLabel = "TEXT",
-            description = "With --took-effect: the call's result, as its codec writes it in UTF-8.")
+            description = "With --took-effect: the call's result, in its codec's format (UTF-8).")
     private @Nullable String text;
 
-    @Option(names = "--result-file", paramLabel = "FILE", description = "As --result, but with all bytes of this file.")
+    @Option(
+            names = "--result-file",
+            paramLabel = "FILE",
+            description = "Read the result from this file, byte for byte.")
     private @Nullable Path file;
 
     /** Ends the help of a command with what each option does for each kind of call. */

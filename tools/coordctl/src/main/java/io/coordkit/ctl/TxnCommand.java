@@ -20,7 +20,7 @@ import picocli.CommandLine.Parameters;
 final class TxnCommand {
     private TxnCommand() {}
 
-    @Command(name = "ls", description = "List the decided transactions: first the unfinished ones, oldest first.")
+    @Command(name = "ls", description = "List the decided transactions, unfinished ones first, oldest first.")
     static final class Ls implements Subcommand {
         @Option(
                 names = "--state",
@@ -29,13 +29,17 @@ final class TxnCommand {
                 description = "attention (needs an operator), unfinished, committing, aborting, committed or aborted.")
         private String state = "";
 
-        @Option(names = "--older-than", paramLabel = "D", description = "Only those decided so long ago, such as 5m.")
+        @Option(
+                names = "--older-than",
+                paramLabel = "D",
+                description = "Only transactions decided at least this long ago, such as 5m.")
         private Duration olderThan = Duration.ZERO;
 
         @Option(
                 names = "--participant",
                 paramLabel = "P",
-                description = "Only those with this participant. With --state attention, those that wait for it.")
+                description =
+                        "Only transactions with this participant. With --state attention, only those that wait for it.")
         private String participant = "";
 
         @Mixin
@@ -59,7 +63,7 @@ final class TxnCommand {
 
     @Command(name = "show", description = "Show one transaction with its branches, what is wrong, and what to do.")
     static final class Show implements Subcommand {
-        @Parameters(paramLabel = "GID", description = "The transaction's id. Put -- before one that begins with -.")
+        @Parameters(paramLabel = "GID", description = "The transaction ID. Put -- before an ID that begins with -.")
         private String gid = "";
 
         @Mixin
@@ -77,14 +81,16 @@ final class TxnCommand {
     @Command(
             name = "force",
             description = {
-                "End a transaction by hand, without waiting for its participants.",
-                "This changes neither a decision nor your data. It stops the open TCC branches that coordctl can see, and"
-                        + " you settle them afterwards. Any other open branch still confirms or cancels itself, so stop it"
-                        + " before any work by hand. txn show names the branches.",
-                "With --abort, a gid that is not in the log is aborted, so that it cannot commit any more."
+                "Force a transaction to end, without waiting for its participants.",
+                "This changes neither the decision nor your data. It stops the open TCC branches that"
+                        + " coordctl can see; resolve them afterwards with settle. Any other open branch still"
+                        + " confirms or cancels automatically, so stop it before any manual work. txn show lists"
+                        + " the branches.",
+                "With --abort, a transaction ID that is not in the log is recorded as aborted, so that"
+                        + " it can no longer commit."
             })
     static final class Force implements Subcommand {
-        @Parameters(paramLabel = "GID", description = "The transaction's id. Put -- before one that begins with -.")
+        @Parameters(paramLabel = "GID", description = "The transaction ID. Put -- before an ID that begins with -.")
         private String gid = "";
 
         @Option(names = "--commit", description = "You expect that the decision is a commit.")
@@ -97,13 +103,13 @@ final class TxnCommand {
                 names = "--reason",
                 paramLabel = "TEXT",
                 required = true,
-                description = "Why, in at most 300 characters. The log keeps it with your name.")
+                description = "The reason, at most 300 characters. It is stored with your name.")
         private String reason = "";
 
         @Option(
                 names = "--if-version",
                 paramLabel = "V",
-                description = "Refuse unless the transaction still has this version, which txn show prints.")
+                description = "Act only if the transaction still has this version, which txn show prints.")
         private String version = "";
 
         @Mixin

@@ -22,18 +22,21 @@ import picocli.CommandLine.Parameters;
 @Command(
         name = "retry",
         description = {
-            "Let a coordinator call the participants of these transactions again.",
+            "Have a coordinator resend the decision to the participants of these transactions.",
             "Repair the participant first. A running coordinator begins within a few seconds. If none is running, the"
                     + " next one that starts does so."
         })
 final class TxnRetryCommand implements Subcommand {
-    @Parameters(paramLabel = "GID", description = "The transactions' ids. Put -- before one that begins with -.")
+    @Parameters(paramLabel = "GID", description = "The transaction IDs. Put -- before an ID that begins with -.")
     private final List<String> gids = new ArrayList<>();
 
-    @Option(names = "--participant", paramLabel = "P", description = "Retry all that wait for this participant.")
+    @Option(
+            names = "--participant",
+            paramLabel = "P",
+            description = "Retry all transactions that wait for this participant.")
     private @Nullable String participant;
 
-    @Option(names = "--reason", paramLabel = "TEXT", description = "Why. It is logged with your name.")
+    @Option(names = "--reason", paramLabel = "TEXT", description = "The reason. It is logged with your name.")
     private String reason = BulkAction.NO_REASON;
 
     @Mixin

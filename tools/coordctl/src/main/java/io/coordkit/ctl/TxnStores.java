@@ -23,7 +23,7 @@ final class TxnStores {
             names = "--log",
             paramLabel = "tcc|two-phase",
             completionCandidates = CompletionCandidates.Logs.class,
-            description = "Use only this log, if the application has two.")
+            description = "Use only this transaction log, if the application has two.")
     private @Nullable String only;
 
     /** Returns the sections for the console; none if the application has no transactions. */
