@@ -31,7 +31,7 @@ record IdSection(
     @Override
     public List<Filter> filters() {
         return List.of(new Filter(
-                "tag", "Tag", views.stream().map(IdView::tag).distinct().toList()));
+                "tag", "Sequence", views.stream().map(IdView::tag).distinct().toList()));
     }
 
     @Override

@@ -88,7 +88,7 @@ public final class LockSection implements Section, AutoCloseable {
     @Override
     public List<Filter> filters() {
         return List.of(
-                new Filter("prefix", "Name begins with", List.of()),
+                new Filter("prefix", "Name prefix", List.of()),
                 new Filter(
                         "kind",
                         "Kind",
@@ -101,14 +101,14 @@ public final class LockSection implements Section, AutoCloseable {
                 new Action(
                         RELEASE,
                         "Release",
-                        "The holder loses the lock within a third of its TTL, and is told who has released it and why."
-                                + " The next client gets the lock only after that, or when the time left is over.",
+                        "The holder loses the lock within a third of its TTL, and is told your name and reason."
+                                + " The next client acquires the lock only after that, or when the lock expires.",
                         true),
                 new Action(
                         RELEASE_NOW,
                         "Release now",
-                        "The next client gets the lock at once. The holder continues to work for up to a third of its"
-                                + " TTL. Until then, only fencing tokens protect the data.",
+                        "The next client can acquire the lock at once. The old holder keeps running for up to a"
+                                + " third of its TTL. During that time, only fencing tokens protect the data.",
                         false));
     }
 

@@ -76,7 +76,7 @@ public final class MessageSection implements Section, StoredValues {
     @Override
     public List<Filter> filters() {
         return List.of(
-                new Filter("id", "Id", List.of()),
+                new Filter("id", "ID", List.of()),
                 new Filter("state", "State", MessagePages.STATES),
                 new Filter("destination", "Destination", List.of()),
                 new Filter("key", "Key", List.of()),
@@ -86,11 +86,12 @@ public final class MessageSection implements Section, StoredValues {
     @Override
     public List<Action> actions() {
         return List.of(
-                new Action(RETRY, "Retry", "Ends the wait before the next attempt.", true),
+                new Action(RETRY, "Retry", "Retries the delivery now, without waiting for the backoff.", true),
                 new Action(
                         SKIP,
                         "Skip",
-                        "Gives the message up for good, so that the later messages of its key continue. An earlier attempt may have reached the destination.",
+                        "Skips the message permanently, so that later messages with its key are delivered. An"
+                                + " earlier attempt may have reached the destination.",
                         false));
     }
 

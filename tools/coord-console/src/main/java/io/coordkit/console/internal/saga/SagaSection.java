@@ -94,7 +94,7 @@ public final class SagaSection implements Section, StoredValues {
     @Override
     public List<Filter> filters() {
         return List.of(
-                new Filter("id", "Id", List.of()),
+                new Filter("id", "ID", List.of()),
                 new Filter("state", "State", STATES),
                 new Filter("name", "Name", List.of()),
                 new Filter("participant", "Participant", List.of()),
@@ -107,29 +107,36 @@ public final class SagaSection implements Section, StoredValues {
                 new Action(
                         RETRY,
                         "Retry",
-                        "A process repeats the current action or compensation. After an overdue signal, it waits again.",
+                        "Retries the current action or compensation. If a signal has timed out, the saga waits"
+                                + " for it again.",
                         true),
                 SettleActions.stop(),
-                new Action(RESUME, "Resume", "Repeats the stopped call. If you have done its work, settle it.", false),
-                new Action(RETRY_CHECKED, "Ask again", "Sends the compensation to the participant once more.", false),
+                new Action(
+                        RESUME,
+                        "Resume",
+                        "Retries the stopped call. If you have done its work manually, mark it as done instead.",
+                        false),
+                new Action(RETRY_CHECKED, "Ask again", "Resends the compensation to the participant.", false),
                 SettleActions.tookEffect(),
                 SettleActions.noEffect(),
                 new Action(
                         SIGNAL,
                         "Send the signal",
-                        "The saga takes your value as if the application had sent it. This cannot be taken back.",
+                        "The saga accepts your value as if the application had sent it. This cannot be undone.",
                         false,
                         true),
                 new Action(DISCARD, SettleChoice.SIGNAL_DISCARDED.label(), "", false),
                 new Action(
                         CANCEL,
                         "Cancel the saga",
-                        "Aborts the saga. Unless it is stopped, a process then compensates its steps.",
+                        "Aborts the saga, and compensates its steps. A stopped saga compensates only after you"
+                                + " resume or resolve its call.",
                         false),
                 new Action(
                         ABANDON,
                         "Abandon",
-                        "Ends the saga for good, and compensates nothing. Steps that are done stay done, and a call that has begun may still take effect. Repair the data by hand.",
+                        "Ends the saga permanently, without compensation. Completed steps stay in effect, and a"
+                                + " call in flight may still take effect. Repair the data manually.",
                         false));
     }
 

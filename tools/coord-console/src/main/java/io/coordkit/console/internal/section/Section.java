@@ -15,7 +15,7 @@ public interface Section {
     /** The name in URLs and in JSON, such as {@code locks}. */
     String name();
 
-    /** The heading, such as {@code Locks}. */
+    /** The heading, such as {@code Locks}. It is part of the output of {@code coordctl}. */
     String title();
 
     /** The names of the cells of each row, in order. The first one shows the row's key. */

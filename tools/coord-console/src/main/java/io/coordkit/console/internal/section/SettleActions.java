@@ -12,8 +12,8 @@ public final class SettleActions {
         return new Action(
                 Advice.STOP,
                 "Stop the call",
-                "Coordkit makes this call no more until you settle or resume it. A call that has begun may still take"
-                        + " effect.",
+                "Coordkit stops retrying this call until you resume it or resolve it manually. A call in"
+                        + " flight may still take effect.",
                 false);
     }
 

@@ -101,7 +101,10 @@ public final class BranchSection implements Section, StoredValues {
         return List.of(
                 SettleActions.stop(),
                 new Action(
-                        RETRY, "Resume", "Repeats the same call. If you have changed data, settle it instead.", false),
+                        RETRY,
+                        "Resume",
+                        "Retries the same call. If you have changed data, resolve the call manually instead.",
+                        false),
                 SettleActions.tookEffect(),
                 SettleActions.noEffect());
     }

@@ -34,7 +34,8 @@ public final class TransactionSection implements Section, StoredValues {
     public static final String FORCE_ABORT = "force-abort";
 
     private static final String FORCE_EFFECT =
-            "The coordinator makes no more calls, and no data is changed. Open branches that can be seen from here are stopped. All others may still carry out the decision.";
+            "The coordinator stops retrying, and no data is changed. Open branches that this console"
+                    + " can see are stopped. All other branches may still carry out the decision.";
 
     private final TxnLogs logs;
     private final TxnActions actions;
@@ -95,7 +96,7 @@ public final class TransactionSection implements Section, StoredValues {
     @Override
     public List<Filter> filters() {
         return List.of(
-                new Filter("gid", "Gid", List.of()),
+                new Filter("gid", "Transaction ID", List.of()),
                 new Filter("state", "State", TxnPages.STATES),
                 new Filter("participant", "Participant", List.of()),
                 new Filter("older-than", "Older than", List.of(), true));
@@ -104,7 +105,7 @@ public final class TransactionSection implements Section, StoredValues {
     @Override
     public List<Action> actions() {
         return List.of(
-                new Action(RETRY, "Retry", "A coordinator tells the participants the decision again.", true),
+                new Action(RETRY, "Retry", "A coordinator resends the decision to the participants.", true),
                 new Action(FORCE_COMMIT, "End as committed", FORCE_EFFECT, false),
                 new Action(FORCE_ABORT, "End as aborted", FORCE_EFFECT, false));
     }

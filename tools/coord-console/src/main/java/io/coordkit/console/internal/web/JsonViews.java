@@ -25,15 +25,22 @@ final class JsonViews {
             "outside", "Transactions",
             "saga-versions", "Sagas",
             "backlog", "Messages",
-            "workers", "Ids",
-            "ranges", "Ids");
+            "workers", "IDs",
+            "ranges", "IDs");
+
+    /** The headings that differ from {@link Section#title()}, which is fixed because {@code coordctl} prints it. */
+    private static final Map<String, String> HEADINGS = Map.of(
+            "outside", "External branches",
+            "ids", "IDs",
+            "workers", "Worker IDs",
+            "ranges", "Segments");
 
     private JsonViews() {}
 
     static Map<String, Object> section(String name, Section section) {
         return Map.of(
                 "name", name,
-                "title", section.title(),
+                "title", heading(section),
                 "tab", tab(section),
                 "data", section instanceof StoredValues,
                 "columns", section.columns(),
@@ -42,7 +49,11 @@ final class JsonViews {
     }
 
     private static String tab(Section section) {
-        return section instanceof LockSection ? "Locks" : TABS.getOrDefault(section.name(), section.title());
+        return section instanceof LockSection ? "Locks" : TABS.getOrDefault(section.name(), heading(section));
+    }
+
+    static String heading(Section section) {
+        return HEADINGS.getOrDefault(section.name(), section.title());
     }
 
     static Map<String, Object> stores(ApplicationIdentity identity) {

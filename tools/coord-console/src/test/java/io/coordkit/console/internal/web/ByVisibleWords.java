@@ -32,7 +32,7 @@ abstract class ByVisibleWords extends InBrowser {
     /** Reads the item again until it has changed. */
     void lookAgainUntil(String words) {
         await("words '" + words + "'", () -> {
-            choose("Look again");
+            choose("Refresh");
             see("Details");
             return page().contains(words);
         });

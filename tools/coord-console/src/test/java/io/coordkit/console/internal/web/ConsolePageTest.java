@@ -157,7 +157,7 @@ class ConsolePageTest extends InBrowser {
     }
 
     @ParameterizedTest
-    @CsvSource({"false, Reservations, CONFIRM, confirmed", "true, Outside branches, CANCEL, cancelled"})
+    @CsvSource({"false, Reservations, CONFIRM, confirmed", "true, External branches, CANCEL, cancelled"})
     void operator_settlesTheEndOfABranch_withoutAResult(boolean isOutside, String tab, Operation end, String state)
             throws Exception {
         try (FailingBranch branch = new FailingBranch(isOutside, end)) {
@@ -175,7 +175,7 @@ class ConsolePageTest extends InBrowser {
     @Test
     void operator_settlesAnOutsideTry_andItsCancelGetsTheResult() throws Exception {
         try (FailingBranch branch = new FailingBranch(true, Operation.TRY)) {
-            stop(branch, "Outside branches");
+            stop(branch, "External branches");
             click("#view button", "Mark as done and continue");
             browser.press("found at the provider", Keys.TAB, MARKUP, Keys.ENTER);
             browser.await("#progress", "Done");

@@ -100,7 +100,7 @@ class OverviewPageTest extends InBrowser {
             Hold hold = shop.kit.locks().mutex(longName).acquire(Shop.MAX_WAIT);
             for (Section section : sections) {
                 browser.run("location.hash = 'section=' + arguments[0]; return true", section.name());
-                browser.await("#view:has(.pages) h2", section.title());
+                browser.await("#view:has(.pages) h2", JsonViews.heading(section));
                 assertFitsALaptop();
             }
             hold.close();

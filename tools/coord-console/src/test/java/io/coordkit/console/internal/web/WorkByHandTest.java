@@ -98,17 +98,20 @@ class WorkByHandTest extends ByVisibleWords {
 
         choose("the runbook");
         browser.await("#runbook :focus", "A saga needs attention");
-        choose("Sending a signal by hand");
-        browser.await("#runbook :focus", "Sending a signal by hand");
+        choose("Sending a signal manually");
+        browser.await("#runbook :focus", "Sending a signal manually");
 
-        assertThat(page()).doesNotContain("](", "**", "`", "|---");
+        assertThat(page()).doesNotContain("](", "**", "`", "|---", "<a ");
         assertThat(SettleChoice.values())
                 .allSatisfy(choice ->
                         assertThat(page()).contains(choice.label() + "\t" + choice.flag() + "\t" + choice.text()));
-        browser.run("location.hash = 'runbook=settling-a-branch'; return true");
-        browser.await("#runbook :focus", "Settling a branch");
+        browser.run("location.hash = 'runbook=resolving-a-branch-manually'; return true");
+        browser.await("#runbook :focus", "Resolving a branch manually");
         assertThat(texts("#runbook li > pre")).asString().contains("coordctl outside stop");
         pictures("runbook", 1_200);
+
+        browser.run("location.hash = 'runbook=an-outside-branch-needs-attention'; return true");
+        browser.await("#runbook :focus", "An external branch needs attention");
     }
 
     @Test
@@ -152,7 +155,7 @@ class WorkByHandTest extends ByVisibleWords {
         choose("stay-1");
         see("The saga waits for the signal 'paid' until the timeout at 2");
         assertThat(offered()).containsExactly("Send the signal", "Cancel the saga");
-        choose("Other ways");
+        choose("Other actions");
         pictures("item-waiting", 1_000);
 
         begin("Send the signal");
@@ -222,7 +225,7 @@ class WorkByHandTest extends ByVisibleWords {
             act("Stop the call");
             hotel.run("INSERT INTO payments VALUES (19990)");
             begin("Mark as done and continue");
-            see("The application checks it");
+            see("The application validates it");
             enter("The call's result", MISTYPED);
             finish("Mark as done and continue");
             lookAgainUntil("Expected: JSON with the properties id (text), cents");
@@ -300,7 +303,7 @@ class WorkByHandTest extends ByVisibleWords {
         browser.press(Keys.ENTER);
         see("Copied");
         assertThat(browser.run("return getSelection().toString()")).isEqualTo("coordctl message retry " + id);
-        choose("Other ways");
+        choose("Other actions");
         see("Do its work by hand only afterwards");
         pictures("item-message", 900);
         act("Skip");
@@ -329,7 +332,7 @@ class WorkByHandTest extends ByVisibleWords {
             choose("order-1");
             see("coordctl reservation show order-1/2");
             assertThat(page()).doesNotContain("End as committed");
-            choose("Other ways");
+            choose("Other actions");
             begin("End as committed");
             see("still confirm themselves if their participants ever run again: branch 2 (inventory)");
             pictures("item-force", 800);

@@ -7,10 +7,10 @@ const BATCH = 50;
 const MOST_ROWS = 10000;
 const NAMES_SHOWN = 5;
 const PROBLEMS_SHOWN = 20;
-const RESULT = ["The call's result", 'Write it as its codec does, or leave it empty if the call has no result.'];
-const SIGNAL = ["The signal's value", 'Write it as its codec does.'];
-const CHECKED_LATER = ' The application checks it before any use. If it does not fit, the item needs attention, and '
-  + 'names what is expected.';
+const RESULT = ["The call's result", 'Use the format of its codec. Leave it empty if the call has no result.'];
+const SIGNAL = ["The signal's value", 'Use the format of its codec.'];
+const CHECKED_LATER = ' The application validates it before use. If it is invalid, the item needs attention, and '
+  + 'its last error names the expected format.';
 
 /** What the open dialog is about; null if it is closed. */
 let current = null;
@@ -127,7 +127,7 @@ function report(rows, results) {
   const lines = rows.length === 1 ? results : problems.slice(0, PROBLEMS_SHOWN);
   const done = `${count(results.length - problems.length)} of ${count(rows.length)} done.`;
   if (results.at(-1).kind === 'FAILED' && !results.at(-1).refused) {
-    say(`${done} The last request failed, and may still take effect. Look again before you repeat it.`, 'bad');
+    say(`${done} The last request failed, and may still take effect. Refresh before you retry.`, 'bad');
   } else {
     say(rows.length > 1 ? done : problems.length ? 'Nothing was changed.' : 'Done.', problems.length ? 'bad' : 'good');
   }
@@ -142,7 +142,7 @@ byId('order').addEventListener('submit', event => {
     current.begun = true;
     byId('fields').hidden = byId('confirm').hidden = true;
     fill(byId('results'));
-    fill(byId('dismiss'), current.rows.length > 1 ? 'Break off' : 'Close').focus();
+    fill(byId('dismiss'), current.rows.length > 1 ? 'Interrupt' : 'Close').focus();
     carryOut(current);
   }
 });

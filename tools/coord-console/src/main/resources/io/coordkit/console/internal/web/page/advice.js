@@ -11,9 +11,9 @@ export function advicePanels(item, advice) {
   const isStopped = having('REPORT').length > 0;
   const steps = (isStopped || having('STOP').length > 0) && element('ol', {id: 'steps'},
     step('Stop', isStopped ? 'done' : 'now',
-      isStopped ? quiet('The call is stopped. Coordkit does not repeat it.') : show(['STOP'])),
+      isStopped ? quiet('The call is stopped. Coordkit does not retry it.') : show(['STOP'])),
     step('Check', isStopped ? 'now' : 'later',
-      isStopped ? show(['CHECK']) : quiet('Find out what the call has done, and do its work if you must.')),
+      isStopped ? show(['CHECK']) : quiet('Check whether the call took effect. Do its work manually if needed.')),
     step('Choose what Coordkit does next', isStopped ? 'now' : 'later',
       isStopped ? show(['REPORT', 'AFTERWARDS']) : quiet('The choices appear after the first step.')));
   const recommended = show(['RECOMMENDED'], 'primary');
@@ -22,10 +22,10 @@ export function advicePanels(item, advice) {
   const first = recommended.length ? recommended : steps;
   return [
     first && panel('recommended', 'What to do', first),
-    steps && first !== steps && panel('by-hand', 'Or finish it by hand', steps),
+    steps && first !== steps && panel('by-hand', 'Or resolve it manually', steps),
     branches.length && panel('branches', 'Open branches', branches),
     others.length && element('section', {id: 'others'},
-      element('details', {}, element('summary', {}, 'Other ways'), others)),
+      element('details', {}, element('summary', {}, 'Other actions'), others)),
   ];
 }
 

@@ -78,9 +78,9 @@ function causes(sections) {
   }
   const {state} = summary(sections);
   const words = {
-    good: sections.length ? 'Nothing needs attention.' : 'No locks, ids, transactions, sagas or messages are configured.',
-    unknown: 'Asking the stores...',
-    down: 'Not all stores can be read. The others report nothing.',
+    good: sections.length ? 'Nothing needs attention.' : 'No locks, IDs, transactions, sagas or messages are configured.',
+    unknown: 'Querying the stores...',
+    down: 'Some stores cannot be read. In the others, nothing needs attention.',
   };
   return element('p', {class: 'calm lamp', 'data-state': state}, words[state]);
 }
@@ -98,7 +98,7 @@ function cause({section, group}) {
     element('p', {class: 'count'}, count(Number(group.count))),
     element('div', {class: 'cause'},
       element('p', {class: 'name'}, all),
-      quiet(`${section.title}. `, waiting && `Not yet tried: ${count(waiting)} more. `, 'Oldest: ', oldest),
+      quiet(`${section.title}. `, waiting && `Not yet attempted: ${count(waiting)} more. `, 'Oldest: ', oldest),
       group.detail && element('p', {class: 'why'}, withRunbook(group.detail))),
     element('p', {class: 'age'}, group.since && age(group.since)),
     element('div', {class: 'buttons'}, buttons));

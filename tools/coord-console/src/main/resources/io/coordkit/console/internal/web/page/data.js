@@ -13,8 +13,8 @@ export function dataPanel(section, key, isShown) {
       ({values}) => fill(content, values.length ? values.map(each => shown(item, each)) : quiet('No data is stored.')),
       error => fill(content, failure(error)));
   } else {
-    fill(content, quiet('The data is hidden, because it may be personal. To see it, add --data to the command show of '
-      + 'coordctl, or start the console with its data. See docs/production/console.md#showing-the-data'));
+    fill(content, quiet('The data is hidden, because it may be personal. To see it, add --data to the show command of '
+      + 'coordctl, or enable data in the console. See docs/production/console.md#showing-the-data'));
   }
   return element('section', {id: 'data'}, title('Data'), content);
 }
@@ -31,6 +31,6 @@ function shown(item, {name, size, form, text: content, cut}) {
         quiet(`${count(Number(size))} bytes, ${words}`)),
       element('div', {class: 'buttons'}, button('Download', save, {class: 'plain'}))),
     content && element('pre', {tabindex: 0}, lines(content)),
-    cut && quiet('This is only the beginning. The download has everything.'),
+    cut && quiet('Truncated. The download has the whole value.'),
     problem);
 }

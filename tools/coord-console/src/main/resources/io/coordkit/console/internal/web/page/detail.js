@@ -18,7 +18,7 @@ export async function detailView(view, section, key, about) {
     fill(head.firstChild, text(row.name));
     head.append(element('div', {class: 'buttons'},
       !guide && actionButtons(section, row),
-      button('Look again', () => dispatchEvent(new HashChangeEvent('hashchange')), {id: 'again', class: 'plain'})));
+      button('Refresh', () => dispatchEvent(new HashChangeEvent('hashchange')), {id: 'again', class: 'plain'})));
     const cells = section.columns.map((column, index) => [column, row.cells[index]]).slice(1);
     // An item with an age also has the time of its beginning, which shows how long ago that was.
     const list = element('dl', {}, [...cells, ...facts]

@@ -25,10 +25,14 @@ export const lines = stored => stored.split(/(\r?\n|\t)/).map((part, index) => i
 
 export const failure = error => element('p', {class: 'failure', role: 'alert'}, text(error.message));
 
+/** The usual terms for names that coordctl prints as they are. */
+const TERMS = new Map([['gid', 'Transaction ID'], ['tag', 'Sequence'], ['worker', 'Worker ID']]);
+
 /** Turns a name such as lastError or last-error into a heading. */
-export const heading = name => name
+export const heading = name => TERMS.get(name) ?? name
   .replace(/([a-z])([A-Z])/g, (_, last, first) => `${last} ${first.toLowerCase()}`)
   .replace(/[-_]/g, ' ')
+  .replace(/\bid\b/g, 'ID')
   .replace(/^./, first => first.toUpperCase());
 
 export const count = number => number.toLocaleString('en');
