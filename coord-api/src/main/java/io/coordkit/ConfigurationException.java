@@ -1,6 +1,9 @@
 package io.coordkit;
 
-/** A setting is missing, unknown or out of range, or the backend does not give a guarantee that the settings demand. */
+/**
+ * Thrown if a setting is missing, unknown or out of range, or if the backend lacks a guarantee that the settings
+ * require.
+ */
 public final class ConfigurationException extends CoordException {
     private static final long serialVersionUID = 1L;
 

@@ -26,17 +26,18 @@ import java.util.Optional;
 import javax.sql.DataSource;
 
 /**
- * The entry point to the locks, ids, transactions, sagas and messages of one application. An instance is called a kit,
- * and each of these features is a part of the kit. Most applications create the kit with {@link #on}, on their own
- * database. {@link #open} creates it from settings alone, and {@link #builder} from objects that you have already
- * opened.
+ * The entry point to an application's distributed locks, distributed IDs, distributed transactions, sagas and
+ * transactional outbox. Each of these features is a component of the {@code Coordkit} instance. Most applications
+ * create the instance with {@link #on}, on their own database. {@link #open} creates it from settings alone, and
+ * {@link #builder} from objects that you have already opened.
  *
- * <p>{@link #close} closes everything that the kit has opened. It never closes a data source, a client or an object that
- * was passed to the builder.
+ * <p>{@link #close} closes everything that the instance has opened. It never closes a data source, a client or an
+ * object that was passed to the builder.
  *
- * <p>A kit from {@link #on} offers all parts, even those that you have not configured. Such a part opens at its first
- * use. For example, the first call of {@link #locks} opens the lock client. That call can throw the same exceptions as
- * {@link CoordkitSetup#open}. After such a failure, the next call tries again. Thread-safe.
+ * <p>An instance from {@link #on} offers all components, even those that you have not configured. Such a component
+ * opens lazily, at its first use. For example, the first call of {@link #locks} opens the lock client. That call can
+ * throw the same exceptions as {@link CoordkitSetup#open}. After such a failure, the next call tries again.
+ * Thread-safe.
  */
 public final class Coordkit implements AutoCloseable, OpenParts {
     private final Assembly parts;
@@ -46,17 +47,18 @@ public final class Coordkit implements AutoCloseable, OpenParts {
     }
 
     /**
-     * Starts the configuration of a kit that keeps its locks, ids, transactions, sagas and messages in the
+     * Starts the configuration of an instance that keeps its locks, IDs, transactions, sagas and messages in the
      * application's own database. Finish it with {@link CoordkitSetup#open}.
      *
-     * @param database a pool for PostgreSQL, MySQL, MariaDB or H2. The caller closes it, after the kit
+     * @param database a pool for PostgreSQL, MySQL, MariaDB or H2. The caller closes it, after the {@code Coordkit}
+     *     instance
      */
     public static CoordkitSetup on(DataSource database) {
         return new CoordkitSetup(database);
     }
 
     /**
-     * Opens the locks, id generators and transaction coordinators that are configured, without an observer. See
+     * Opens the locks, ID generators and transaction coordinators that are configured, without an observer. See
      * {@link #open(CoordkitConfig, CoordObserver)}.
      */
     public static Coordkit open(CoordkitConfig config) {
@@ -64,7 +66,7 @@ public final class Coordkit implements AutoCloseable, OpenParts {
     }
 
     /**
-     * Opens the locks, id generators and transaction coordinators that are configured. {@link java.util.ServiceLoader}
+     * Opens the locks, ID generators and transaction coordinators that are configured. {@link java.util.ServiceLoader}
      * finds their modules on the class path. If one of them cannot be opened, those that are already open are closed
      * again.
      *
@@ -72,8 +74,8 @@ public final class Coordkit implements AutoCloseable, OpenParts {
      * @throws ConfigurationException if a property is missing, unknown or malformed, or a required module is not on the
      *     class path
      * @throws BackendUnreachableException if a store does not answer
-     * @throws io.coordkit.id.IdUnavailableException if an id generator cannot start, for example because all worker
-     *     numbers are taken
+     * @throws io.coordkit.id.IdUnavailableException if an ID generator cannot start, for example because all worker IDs
+     *     are taken
      */
     public static Coordkit open(CoordkitConfig config, CoordObserver observer) {
         ServiceDescription service = config.addTo(new ServiceDescription(null));
@@ -84,7 +86,7 @@ public final class Coordkit implements AutoCloseable, OpenParts {
     }
 
     /**
-     * Returns a builder for locks, id generators and transaction coordinators that the caller has opened. The caller
+     * Returns a builder for locks, ID generators and transaction coordinators that the caller has opened. The caller
      * also closes them.
      */
     public static Builder builder() {
@@ -100,7 +102,7 @@ public final class Coordkit implements AutoCloseable, OpenParts {
         return part(PartKey.LOCKS, "No locks configured", "Set coordkit.locks.uri");
     }
 
-    /** Only the starter, {@link #open} and {@link #builder} create kits that lack a part. */
+    /** Only the starter, {@link #open} and {@link #builder} create instances that lack a component. */
     private <T extends AutoCloseable> T part(PartKey<T> key, String missing, String remedy) {
         return parts.part(key).orElseThrow(() -> missing(missing, remedy));
     }
@@ -111,9 +113,9 @@ public final class Coordkit implements AutoCloseable, OpenParts {
     }
 
     /**
-     * Returns the id generator for a tag.
+     * Returns the ID generator for a sequence name ({@code tag}).
      *
-     * @throws IllegalStateException if no generator was configured for the tag
+     * @throws IllegalStateException if no generator was configured for the sequence name
      */
     public IdGenerator ids(String tag) {
         return parts.part(PartKey.ids(tag))
@@ -122,7 +124,7 @@ public final class Coordkit implements AutoCloseable, OpenParts {
                         "Set coordkit.ids." + tag + ".type and the store of that tag"));
     }
 
-    /** Returns the tags that have an open id generator, in alphabetical order. */
+    /** Returns the sequence names that have an open ID generator, in alphabetical order. */
     public List<String> idTags() {
         return parts.openParts().stream()
                 .filter(IdGenerator.class::isInstance)
@@ -183,7 +185,7 @@ public final class Coordkit implements AutoCloseable, OpenParts {
     }
 
     /**
-     * Returns the port on which the kit {@linkplain CoordkitSetup#listen listens}.
+     * Returns the port on which this instance {@linkplain CoordkitSetup#listen listens}.
      *
      * @throws IllegalStateException if it has no server
      */
@@ -198,9 +200,9 @@ public final class Coordkit implements AutoCloseable, OpenParts {
      * order, calls this method, and then checks that the mail was sent. The method also waits for follow-up work, such
      * as a message that a saga sends. A saga that waits for a signal or for a later time counts as idle.
      *
-     * <p>The method polls the tables of the parts that this kit has opened. So it also waits for other processes that
-     * use these tables, but not for work in the databases of other services. Use it only in tests and short programs,
-     * because a busy service is never idle.
+     * <p>The method polls the tables of the components that this instance has opened. So it also waits for other
+     * processes that use these tables, but not for work in the databases of other services. Use it only in tests and
+     * short programs, because a busy service is never idle.
      *
      * @throws io.coordkit.txn.TxnException if work is still open after the limit. The message lists that work, with the
      *     last errors
@@ -209,7 +211,7 @@ public final class Coordkit implements AutoCloseable, OpenParts {
         UnfinishedWork.await(parts::openParts, limit);
     }
 
-    /** Internal: lets the console find the open parts. Applications should not call this method. */
+    /** Internal: lets the console find the open components. Applications should not call this method. */
     @Override
     public List<Object> openParts() {
         return parts.openParts();
@@ -227,7 +229,7 @@ public final class Coordkit implements AutoCloseable, OpenParts {
         return parts.serviceName();
     }
 
-    /** Internal: tells {@code GrpcServices} what the kit serves. Applications should not call this method. */
+    /** Internal: tells {@code GrpcServices} what this instance serves. Applications should not call this method. */
     public TransportProvider.Served forOwnServer() {
         return parts.forOwnServer()
                 .orElseThrow(() -> new IllegalStateException(
@@ -235,17 +237,17 @@ public final class Coordkit implements AutoCloseable, OpenParts {
     }
 
     /**
-     * Closes everything that the kit has opened. Deliveries, steps and calls from other services may still be running.
-     * They first get 5 s to end, and can use the whole kit during that time. The next start or another process
-     * continues unfinished work. Returns within 15 s, even if a store does not answer. Its parts then continue to close
-     * in the background. Idempotent.
+     * Closes everything that the instance has opened. Deliveries, steps and calls from other services may still be
+     * running. They first get 5 s to end, and can use the whole instance during that time. Unfinished work resumes at
+     * the next startup, or in another process. Returns within 15 s, even if a store does not answer. Its components
+     * then continue to close in the background. Idempotent.
      */
     @Override
     public void close() {
         parts.close();
     }
 
-    /** Collects the locks, id generators and transaction coordinators of a {@link Coordkit}. Not thread-safe. */
+    /** Collects the locks, ID generators and transaction coordinators of a {@link Coordkit}. Not thread-safe. */
     public static final class Builder {
         private final Map<PartKey<?>, AutoCloseable> given = new LinkedHashMap<>();
         private final EnumSet<LockGuarantee> required = EnumSet.noneOf(LockGuarantee.class);
@@ -267,9 +269,9 @@ public final class Coordkit implements AutoCloseable, OpenParts {
         }
 
         /**
-         * Adds an id generator. Get it with {@link Coordkit#ids}, by the generator's tag.
+         * Adds an ID generator. Get it with {@link Coordkit#ids}, by the generator's sequence name.
          *
-         * @throws ConfigurationException if the tag already has a generator
+         * @throws ConfigurationException if the sequence name already has a generator
          */
         public Builder ids(IdGenerator generator) {
             if (given.putIfAbsent(PartKey.ids(generator.tag()), generator) != null) {

@@ -6,9 +6,10 @@ import java.util.Properties;
 import java.util.TreeMap;
 
 /**
- * The settings for {@link Coordkit#open}, as text. The page {@code docs/reference/settings.md} describes all of them.
+ * The configuration for {@link Coordkit#open}: settings as text keys and values. The page
+ * {@code docs/reference/settings.md} describes all of them.
  *
- * <p>{@link Coordkit#open} refuses unknown keys that begin with {@code coordkit.}. Immutable.
+ * <p>{@link Coordkit#open} rejects unknown keys that begin with {@code coordkit.}. Immutable.
  */
 public final class CoordkitConfig {
 

@@ -25,17 +25,18 @@ import javax.sql.XADataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Configures a service, and opens its {@link Coordkit}, called the kit. Get an instance from {@link Coordkit#on}.
+ * A builder that configures a service and opens its {@link Coordkit} instance. Get the builder from
+ * {@link Coordkit#on}.
  *
- * <p>Locks, ids, the transaction log, guards, sagas, the outbox and inboxes all use the application's database, unless
- * a {@linkplain #set setting} names another store.
+ * <p>Locks, IDs, the transaction log, guard tables, sagas, the outbox and inboxes all use the application's database,
+ * unless a {@linkplain #set setting} names another store.
  *
- * <p>Each of these parts opens only if it is needed. If you declare a saga, for example, the sagas open in
- * {@link #open} and continue their unfinished work. The same holds for any part that has a declaration or a setting.
- * The other parts open at their first use, and create no table or thread before.
+ * <p>Each of these components opens only if it is needed. If you declare a saga, for example, the sagas open in
+ * {@link #open} and unfinished sagas resume. The same holds for any component that has a declaration or a setting. The
+ * other components open lazily, and create no table or thread before their first use.
  *
- * <p>The application's threads may hold all free connections of the pool when a part opens. So the kit keeps up to two
- * spare connections for itself.
+ * <p>The application's threads may hold all connections of the pool when a component opens. So the {@code Coordkit}
+ * instance keeps up to two reserved connections.
  *
  * <p>A method throws a {@link ConfigurationException} if a name is declared twice. Not thread-safe, except for {@link
  * #kit}.
@@ -53,9 +54,9 @@ public final class CoordkitSetup {
      * participants use the name to {@linkplain #asks ask} this service for the outcome of a transaction. The setting
      * {@code coordkit.name} does the same as this method.
      *
-     * <p>The name also keeps services apart that use the same tables. A transaction log stores the name for good, and
-     * refuses a service with another name. While this service runs, it also claims its destinations and sagas, so that
-     * another service does not take their work. See {@code docs/production/service-names.md}.
+     * <p>The name also keeps services apart that use the same tables. A transaction log stores the name permanently,
+     * and rejects a service with another name. While this service runs, it also claims its destinations and sagas, so
+     * that another service does not take their work. See {@code docs/production/service-names.md}.
      *
      * <p>Without a name, the service is called {@code default}. That name is not stored, and claims nothing.
      *
@@ -68,7 +69,7 @@ public final class CoordkitSetup {
 
     /**
      * Adds a participant in this process, for this service's own transactions or sagas. Coordkit records its calls in a
-     * guard table, so that a repeated call does not take effect twice.
+     * guard table, which makes them idempotent.
      */
     public <Q, R> CoordkitSetup participant(ParticipantType<Q, R> type, ParticipantSteps<Q, R> steps) {
         unopened().addOwn(type, steps);
@@ -93,8 +94,8 @@ public final class CoordkitSetup {
      * an order. A try gets all its locks or none. They are acquired before its database transaction, and released after
      * it. The try gets a lock by {@code step.hold(name)}, for a fence. Confirm and cancel run without locks.
      *
-     * <p>If a lock stays busy, the try is refused with the business code {@code busy}. If the store of the locks does
-     * not answer, the coordinator repeats the try. The locks open in {@link #open}, which also checks the arguments.
+     * <p>If a lock stays busy, the try is refused with the business code {@code busy}. If the lock store does not
+     * answer, the coordinator retries the try. The locks open in {@link #open}, which also checks the arguments.
      *
      * @param type the same object that you pass to {@code participant} or {@code serve}, together with {@code TccSteps}
      * @param wait how long a try waits for all its locks; zero to 366 days
@@ -153,9 +154,8 @@ public final class CoordkitSetup {
     }
 
     /**
-     * Offers a participant to other services. Coordkit records its calls in a guard table, so that a repeated call does
-     * not take effect twice. Also call {@link #listen}. For TCC transactions, also call {@link #asks} or
-     * {@link #asksNobody}.
+     * Offers a participant to other services. Coordkit records its calls in a guard table, which makes them idempotent.
+     * Also call {@link #listen}. For TCC transactions, also call {@link #asks} or {@link #asksNobody}.
      */
     public <Q, R> CoordkitSetup serve(ParticipantType<Q, R> type, ParticipantSteps<Q, R> steps) {
         unopened().addServed(type, steps);
@@ -173,7 +173,7 @@ public final class CoordkitSetup {
 
     /**
      * As {@link #serve(String, Destination)}, for code that returns a future. The sending service gets its
-     * acknowledgement when the future succeeds. If the future fails, that service repeats the message.
+     * acknowledgement when the future succeeds. If the future fails, that service retries the message.
      */
     public CoordkitSetup serveAsync(String name, AsyncDestination destination) {
         return serve(name, destination);
@@ -211,8 +211,8 @@ public final class CoordkitSetup {
     /**
      * Starts a server without encryption. Through it, other services call the participants and destinations that you
      * {@link #serve}. Remote participants also use it to ask for the outcomes of this service's transactions. It keeps
-     * the JVM alive until the kit is closed. The close first tells callers to reconnect, so that they reach another
-     * instance.
+     * the JVM alive until the {@link Coordkit} instance is closed. The close first tells callers to reconnect, so that
+     * they reach another instance.
      *
      * @param address where to listen. With the port 0, the operating system chooses a free port; see
      *     {@link Coordkit#port}
@@ -285,14 +285,15 @@ public final class CoordkitSetup {
         return this;
     }
 
-    /** Sets the observer that receives the events of all parts. */
+    /** Sets the observer that receives the events of all components. */
     public CoordkitSetup observer(CoordObserver observer) {
         unopened().observer = Objects.requireNonNull(observer, "observer");
         return this;
     }
 
     /**
-     * Opens the kit, and continues unfinished transactions, sagas and messages. If this fails, nothing stays open.
+     * Opens the {@link Coordkit} instance, and resumes unfinished transactions, sagas and messages. If this fails,
+     * nothing stays open.
      *
      * @throws ConfigurationException if the declarations or settings do not fit together, a module is missing, or the
      *     address is in use
@@ -312,7 +313,8 @@ public final class CoordkitSetup {
     }
 
     /**
-     * Returns the kit, for use inside steps and destinations. For example, a step needs the kit to send a message.
+     * Returns the {@link Coordkit} instance, for use inside steps and destinations. For example, a step needs the
+     * instance to send a message.
      *
      * <p>After a restart, unfinished steps can run before {@link #open} has returned. A field to which you assign the
      * result of {@code open} is still null then. So let such code call this method instead.

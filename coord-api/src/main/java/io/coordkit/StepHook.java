@@ -1,10 +1,10 @@
 package io.coordkit;
 
 /**
- * Runs around each step and each delivery, to set the tenant, the user or the logging context (MDC). A step may run in
- * another process, hours after its caller has ended, so it cannot see the caller's thread-local values. Put these
- * values into the request, and let the hook set them from there. Pass the hook to {@link CoordkitSetup#hook}, or make
- * it a Spring bean.
+ * An interceptor that runs around each step and each message delivery, to propagate the tenant, the user or the logging
+ * context (MDC). A step may run in another process, hours after its caller has ended, so it cannot see the caller's
+ * thread-local values. Put these values into the request, and let the hook set them from there. Pass the hook to
+ * {@link CoordkitSetup#hook}, or make it a Spring bean.
  *
  * <pre>{@code
  * StepHook tenants = (call, work) -> {
@@ -22,24 +22,25 @@ package io.coordkit;
  * <p>With a hook, a cancel costs one more short transaction, and so does a compensation at a saga's participant. That
  * transaction reads the stored request. If there is nothing to undo, the hook is not called.
  *
- * <p>The hook runs again when a step is repeated, so it should have no other effects. Coordkit restores the MDC
+ * <p>The hook runs again when a step is retried, so it should have no other side effects. Coordkit restores the MDC
  * afterwards. The hook itself must remove all other values that it has set. See {@code docs/guides/tenants.md}. Must be
  * thread-safe.
  *
- * <p>Without a hook, Coordkit looks for signs of tenants before it gives a spare connection to own writes: other
- * schemas with tables, a routing data source, and triggers or policies that read a session variable. It misses a
- * variable that only your own SQL reads, a trigger that its account cannot see, and a role that only limits rights.
+ * <p>Without a hook, Coordkit looks for signs of multi-tenancy before it runs local work on a reserved connection:
+ * other schemas with tables, a routing data source, and triggers or policies that read a session variable. This check
+ * misses a variable that only your own SQL reads, a trigger that its account cannot see, and a role that only limits
+ * privileges.
  */
 @FunctionalInterface
 public interface StepHook {
     /**
      * Prepares this thread, runs the work, and cleans up. If the hook does not run the work, the call fails and is
-     * repeated. A hook cannot refuse a call, or change its outcome.
+     * retried. A hook cannot refuse a call, or change its outcome.
      *
      * @param work runs the step or the delivery. Call it exactly once, on this thread, before this method returns. Any
      *     other use throws an {@link IllegalStateException}. If the step fails, {@code work.run()} still returns
      *     normally, and Coordkit handles the failure after the hook
-     * @throws Exception if the hook fails. If the work has not run yet, the call fails and is repeated. If the work has
+     * @throws Exception if the hook fails. If the work has not run yet, the call fails and is retried. If the work has
      *     run, the exception is only logged
      */
     void around(Call call, Runnable work) throws Exception;
@@ -49,7 +50,7 @@ public interface StepHook {
         /** The name of the participant, the saga or the destination. */
         String name();
 
-        /** The id of the transaction, the saga or the message. */
+        /** The ID of the transaction, the saga or the message. */
         String id();
 
         /**

@@ -1,4 +1,4 @@
-/** The entry point: {@link io.coordkit.Coordkit} opens locks, ids, transactions, sagas and messages. */
+/** The entry point: {@link io.coordkit.Coordkit} opens distributed locks, IDs, transactions, sagas and the outbox. */
 @NullMarked
 package io.coordkit;
 

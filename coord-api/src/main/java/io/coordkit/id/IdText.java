@@ -4,11 +4,11 @@ import io.coordkit.internal.logging.LogText;
 import java.util.Arrays;
 
 /**
- * Converts ids to short text and back. All texts of one format have the same length. Immutable and thread-safe.
+ * Encodes IDs as short text, and decodes them. All texts of one format have the same length. Immutable and thread-safe.
  *
- * <p>A check digit ({@link #withCheckDigit}) detects every single wrong character. It also detects when two adjacent
- * characters were swapped. The only exception is a swap of the first and the last character of the alphabet. The check
- * digit is calculated with Luhn's algorithm, modulo the size of the alphabet.
+ * <p>A check digit ({@link #withCheckDigit}) detects every single-character error. It also detects every transposition
+ * of two adjacent characters, except that of the first and the last character of the alphabet. The check digit uses the
+ * Luhn mod N algorithm, where N is the size of the alphabet.
  */
 public final class IdText {
     private static final int ASCII = 128;
@@ -31,7 +31,7 @@ public final class IdText {
 
     /**
      * Returns a format with 11 digits and letters. If the texts are compared by character code, they sort in the same
-     * order as their ids.
+     * order as their IDs.
      */
     public static IdText base62() {
         String alphabet = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz";
@@ -39,9 +39,9 @@ public final class IdText {
     }
 
     /**
-     * Returns a format with 13 digits and letters, for ids that people read aloud or type. It is Douglas Crockford's
+     * Returns a format with 13 digits and letters, for IDs that people read aloud or type. It is Douglas Crockford's
      * base 32, which leaves out I, L, O and U. Decoding ignores case and hyphens, and reads I and L as 1 and O as 0.
-     * The texts sort in the same order as their ids.
+     * The texts sort in the same order as their IDs.
      */
     public static IdText crockford32() {
         String alphabet = "0123456789ABCDEFGHJKMNPQRSTVWXYZ";
@@ -68,7 +68,7 @@ public final class IdText {
         return values;
     }
 
-    /** Returns this format with a prefix that shows what the id identifies, for example {@code ord_}. */
+    /** Returns this format with a prefix that shows what the ID identifies, for example {@code ord_}. */
     public IdText withPrefix(String newPrefix) {
         return new IdText(alphabet, values, width, newPrefix, checked);
     }
@@ -79,9 +79,9 @@ public final class IdText {
     }
 
     /**
-     * Converts an id to text.
+     * Converts an ID to text.
      *
-     * @throws IllegalArgumentException if the id is negative
+     * @throws IllegalArgumentException if the ID is negative
      */
     public String encode(long id) {
         if (id < 0) {
@@ -98,7 +98,7 @@ public final class IdText {
     }
 
     /**
-     * Converts text back to the id.
+     * Converts text back to the ID.
      *
      * @throws IllegalArgumentException if the text does not have this format or its check digit is wrong
      */

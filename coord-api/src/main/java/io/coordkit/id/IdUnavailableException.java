@@ -4,8 +4,8 @@ import io.coordkit.CoordException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The generator cannot issue an id. Typical reasons are that the clock stands still, the store is unavailable, the ids
- * are used up, or the generator is closed.
+ * Thrown if a generator cannot issue an ID. Typical causes are that the clock has stalled, the store is unavailable,
+ * the IDs are exhausted, or the generator is closed.
  */
 public class IdUnavailableException extends CoordException {
     private static final long serialVersionUID = 1L;
@@ -14,8 +14,8 @@ public class IdUnavailableException extends CoordException {
     private final boolean lasting;
 
     /**
-     * Creates an exception for a tag. The message says why there is no id and what to do. The exception has the same
-     * kind as its cause, or {@link Kind#UNREACHABLE} if the cause has no kind.
+     * Creates an exception for a sequence name ({@code tag}). The message says why there is no ID and what to do. The
+     * exception has the same kind as its cause, or {@link Kind#UNREACHABLE} if the cause has no kind.
      */
     public IdUnavailableException(String tag, String message, @Nullable Throwable cause) {
         this(cause instanceof CoordException known ? known.kind() : Kind.UNREACHABLE, tag, message, cause, false);
@@ -27,7 +27,7 @@ public class IdUnavailableException extends CoordException {
     }
 
     /**
-     * Creates an exception for a tag, and says whether a retry can help.
+     * Creates an exception for a sequence name ({@code tag}), and says whether a retry can help.
      *
      * @param lasting see {@link #isLasting()}
      */
@@ -47,14 +47,14 @@ public class IdUnavailableException extends CoordException {
     }
 
     /**
-     * Returns true if every retry will fail until somebody removes the cause. This is so if the ids are used up, or if
+     * Returns true if every retry will fail until somebody removes the cause. This is so if the IDs are used up, or if
      * the settings do not fit the store.
      */
     public boolean isLasting() {
         return lasting;
     }
 
-    /** Returns the tag of the generator. */
+    /** Returns the generator's sequence name. */
     public String tag() {
         return tag;
     }

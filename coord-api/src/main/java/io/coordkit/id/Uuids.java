@@ -8,15 +8,15 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.random.RandomGenerator;
 
 /**
- * Creates UUIDs of version 7, which start with the time, and of version 4, which are random.
+ * A generator of time-ordered UUIDs (version 7) and random UUIDs (version 4).
  *
- * <p><b>Promised:</b> version 7 UUIDs of one instance are strictly ascending in the order of the calls, even if the
- * clock goes back. This is true for their text and for unsigned comparison. {@link UUID#compareTo} is signed and may
+ * <p><b>Promised:</b> version 7 UUIDs of one instance are strictly ascending in the order of the calls, even after a
+ * clock rollback. This is true for their text and for unsigned comparison. {@link UUID#compareTo} is signed and may
  * order them differently. UUIDs of different processes differ by 62 random bits from a cryptographic source.
  *
- * <p><b>How.</b> A version 7 UUID contains 48 bits of milliseconds, a 12-bit counter and 62 random bits, as in RFC
+ * <p><b>Layout.</b> A version 7 UUID contains 48 bits of milliseconds, a 12-bit counter and 62 random bits, as in RFC
  * 9562, section 6.2, method 1. In each millisecond, the counter starts at a random number in the lower half of its
- * range. If the counter overflows or the clock goes back, the time in the UUIDs is ahead of the clock for a while.
+ * range. After a counter overflow or a clock rollback, the timestamp in the UUIDs is ahead of the clock for a while.
  *
  * <p>Thread-safe.
  */

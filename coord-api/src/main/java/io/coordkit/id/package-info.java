@@ -1,4 +1,4 @@
-/** Id generators, and their sources of ranges and worker numbers. */
+/** Distributed ID generators, and their sources of segments and worker IDs. */
 @NullMarked
 package io.coordkit.id;
 

@@ -4,24 +4,25 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Lock;
 
 /**
- * A reentrant {@link Lock} with a fencing token. Get one from {@link Mutex#asReentrantLock()}.
+ * A reentrant distributed {@link Lock} with a fencing token. Get one from {@link Mutex#asReentrantLock()}.
  *
- * <p>The thread that locks it is its owner. The owner may lock it again without a call to the store, and must unlock it
- * the same number of times. All objects for one name from one client are the same lock. If only some of them have a
- * lease, the one that the thread locked first decides whether a lease applies. Conditions are not supported.
+ * <p>The thread that acquires the lock is its owner. The owner may lock it again without a call to the store, and must
+ * unlock it the same number of times. All {@code FencedLock} objects with the same name and client are the same lock.
+ * If only some of them have a lease, the one that the thread locked first decides whether a lease applies. Conditions
+ * are not supported.
  *
  * <h2>If the lock is lost</h2>
  *
- * The owner cannot enter a lost lock again. That attempt throws a {@link LockLostException}, and so does the last
- * {@link #unlock}. After that unlock, the thread can get the lock as usual.
+ * The owner cannot re-enter a lost lock. That attempt throws a {@link LockLostException}, and so does the last
+ * {@link #unlock}. After that unlock, the thread can acquire the lock as usual.
  *
- * <p>Two common kinds of code never unlock a lost lock. Their thread gets the lock anew from the store, with a greater
- * token:
+ * <p>Two common kinds of code never unlock a lost lock. Their thread acquires the lock anew from the store, with a
+ * greater token:
  *
  * <ul>
- *   <li>Code that lets a {@linkplain Mutex#withLease lease} end, and later calls {@code tryLock} again.
- *   <li>Code that unlocks only if {@link #isHeldByCurrentThread}. Once this method or {@link #getHoldCount} has shown
- *       the loss, all methods that lock ask the store again.
+ *   <li>Code that lets a {@linkplain Mutex#withLease lease} expire, and later calls {@code tryLock} again.
+ *   <li>Code that unlocks only if {@link #isHeldByCurrentThread}. Once this method or {@link #getHoldCount} has
+ *       reported the loss, all locking methods ask the store again.
  * </ul>
  *
  * <p>If outer code unlocks the lost lock nevertheless, it still gets the {@code LockLostException}. A client remembers

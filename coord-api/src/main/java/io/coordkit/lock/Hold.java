@@ -3,20 +3,21 @@ package io.coordkit.lock;
 import java.time.Duration;
 
 /**
- * The ownership of a lock. It has a fencing token, with which a resource, such as a database, can refuse the writes of
- * older holders.
+ * A handle for an acquired distributed lock. It has a fencing token, with which a resource, such as a database, can
+ * reject the writes of stale holders.
  *
  * <p>A holder can lose its lock. The cause decides how soon the holder learns of the loss:
  *
  * <ul>
  *   <li>The lock expires while the JVM is running. The holder learns of it before the store can give the lock to
  *       another client.
- *   <li>The lock disappears by a failover, an eviction or a deletion. The holder learns of it when it next renews the
- *       lock or checks its lease, at most a third of the TTL later.
- *   <li>The lock expires while the JVM is paused. The first {@link #check()} after the pause reports the loss.
+ *   <li>The lock disappears by a failover, an eviction or a deletion. The holder learns of it at the watchdog's next
+ *       renewal or the next check of its lease, at most a third of the TTL later.
+ *   <li>The lock expires while the JVM is paused, for example in a GC pause. The first {@link #check()} after the pause
+ *       reports the loss.
  * </ul>
  *
- * <p>Only the token protects writes at all times, and only if the resource checks it (see Kleppmann, "How to do
+ * <p>Only the fencing token protects writes at all times, and only if the resource checks it (see Kleppmann, "How to do
  * distributed locking", 2016).
  *
  * <p>Thread-safe. Any thread may use and close it.
@@ -88,7 +89,7 @@ public interface Hold extends AutoCloseable {
      * @param atMost how long the lock lasts from now, 100 ms to 1 day. The new end may be earlier than the old one, but
      *     not earlier than the minimum time
      * @throws LockLostException if the lock was lost, or its lease ended before the store answered
-     * @throws LockUnreachableException if the store did not answer, or does not allow so long a lease. You can repeat
+     * @throws LockUnreachableException if the store did not answer, or does not allow so long a lease. You can retry
      *     the call. The store may now have either the old end or the new one. So this hold is valid only until the
      *     earlier of the two, but other clients may have to wait until the later one
      * @throws InterruptedException if interrupted while waiting; the call may still take effect
@@ -119,7 +120,7 @@ public interface Hold extends AutoCloseable {
      *
      * @param wait how long to wait for the store
      * @throws LockUnreachableException if the store did not acknowledge the release in time. The hold is closed
-     *     nevertheless, and the client continues to repeat the release
+     *     nevertheless, and the client keeps retrying the release
      * @throws InterruptedException if interrupted while waiting; the hold is closed nevertheless
      */
     default void closeAndWait(Duration wait) throws InterruptedException {

@@ -13,12 +13,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * One candidate in the election of a leader. Among all candidates with the same election name, in all processes, only
- * one is the leader at a time, within the backend's {@link LockGuarantees}. The elected candidate runs
- * {@link Leader#lead} on a daemon thread of its own. When that method returns, the candidate waits again, behind the
- * candidates that already wait.
+ * One candidate in a leader election. Among all candidates with the same election name, in all processes, only one is
+ * the leader at a time, within the backend's {@link LockGuarantees}. The elected candidate runs {@link Leader#lead} on
+ * a daemon thread of its own. When that method returns, the candidate queues again, behind the other waiting
+ * candidates.
  *
- * <p>The leader holds the lock that has the name of the election. An old leader whose process was paused may believe
+ * <p>The leader holds the lock that has the name of the election. A former leader whose process was paused may believe
  * that it still leads, until it calls {@link Hold#check}. Only the fencing token of the lock protects writes at all
  * times, and only if the resource checks it.
  *

@@ -6,7 +6,7 @@ import java.util.Collection;
  * A client for distributed locks on one backend. Get a client from a backend module, for example
  * {@code RedisLocks.connect(uri)}, or by URI from {@link Locks#open(String)}.
  *
- * <p>Thread-safe. Callers that wait for the same lock queue in the client, and only one of them at a time requests the
+ * <p>Thread-safe. Waiters for the same lock form a queue in the client, and only one of them at a time requests the
  * lock from the store. With {@link LockOptions#fair}, every caller queues in the store.
  */
 public interface LockClient extends AutoCloseable {

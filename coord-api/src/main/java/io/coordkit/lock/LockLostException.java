@@ -2,7 +2,9 @@ package io.coordkit.lock;
 
 import org.jspecify.annotations.Nullable;
 
-/** The lock was lost before it was released. Its holder must stop, because another client may hold the lock now. */
+/**
+ * Thrown if a lock was lost before it was released. Its holder must stop, because another client may hold the lock now.
+ */
 public final class LockLostException extends LockException {
     private static final long serialVersionUID = 1L;
 

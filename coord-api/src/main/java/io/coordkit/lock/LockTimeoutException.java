@@ -2,7 +2,7 @@ package io.coordkit.lock;
 
 import org.jspecify.annotations.Nullable;
 
-/** The lock stayed busy for the whole wait. */
+/** Thrown if acquiring a lock times out, because the lock stayed busy for the whole wait. */
 public final class LockTimeoutException extends LockException {
     private static final long serialVersionUID = 1L;
 

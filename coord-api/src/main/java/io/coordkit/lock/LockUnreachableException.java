@@ -4,9 +4,9 @@ import io.coordkit.ConfigurationException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The store did not answer, or could not carry out the request. So it is unknown whether the lock is busy. The caller
- * does not hold the lock. If a setting is the reason, for example a TTL that the store does not support, another
- * attempt does not help. In this case, the cause is a {@link ConfigurationException}, and the {@link #kind} is
+ * Thrown if the lock store did not answer, or could not carry out the request. So it is unknown whether the lock is
+ * busy. The caller does not hold the lock. If a setting is the reason, for example a TTL that the store does not
+ * support, a retry does not help. In this case, the cause is a {@link ConfigurationException}, and the {@link #kind} is
  * {@link Kind#NOT_CONFIGURED}.
  */
 public final class LockUnreachableException extends LockException {

@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Creates lock clients. */
+/** Static factories for distributed lock clients ({@link LockClient}). */
 public final class Locks {
     private static final Logger log = LoggerFactory.getLogger(Locks.class);
     private static final String MODULES =

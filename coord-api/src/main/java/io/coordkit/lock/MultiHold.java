@@ -12,9 +12,9 @@ import java.util.TreeMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Several locks that were acquired together. This object counts as held while all of its locks are held. Each lock has
- * its own fencing token, and there is no common token. So assign each resource to one of the locks, and let it compare
- * the tokens of that lock.
+ * A handle for a multi-lock: several locks that were acquired together. This object counts as held while all of its
+ * locks are held. Each lock has its own fencing token, and there is no common token. So assign each resource to one of
+ * the locks, and let the resource compare the tokens of that lock.
  *
  * <p>Thread-safe. Any thread may use and close it.
  */

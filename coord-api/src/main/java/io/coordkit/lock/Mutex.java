@@ -6,11 +6,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
 
 /**
- * A named lock. Among all processes, it has at most one holder at a time, within the backend's {@link LockGuarantees}.
+ * A named, exclusive distributed lock. Among all processes, it has at most one holder at a time, within the backend's
+ * {@link LockGuarantees}.
  *
- * <p>The lock belongs to a {@link Hold}, and not to a thread. Any thread may use and close the hold. If a thread that
- * holds the lock acquires it again, it waits like every other thread. To enter the lock again, call
- * {@link Hold#reenter()}, or use {@link #asReentrantLock()}.
+ * <p>The lock belongs to a {@link Hold}, and not to a thread. Any thread may use and close the hold. Acquiring is not
+ * reentrant: a thread that holds the lock and acquires it again waits like every other thread. To re-enter the lock,
+ * call {@link Hold#reenter()}, or use {@link #asReentrantLock()}.
  *
  * <p>Waiting threads do not poll the store, because the client notifies them. A caller can wait for at most 366 days,
  * and its maximum wait must be longer than zero. Thread-safe.

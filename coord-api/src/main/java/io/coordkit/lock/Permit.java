@@ -3,8 +3,9 @@ package io.coordkit.lock;
 import java.time.Duration;
 
 /**
- * A permit of a {@link CountingSemaphore}. Like a {@link Hold}, it is renewed and can be lost. It has no fencing token:
- * several permits are held at the same time, and a resource cannot tell which holder is the older one.
+ * A permit of a distributed semaphore ({@link CountingSemaphore}). Like a {@link Hold}, it is renewed by the watchdog
+ * and can be lost. It has no fencing token: several permits are held at the same time, and a resource cannot tell which
+ * holder is the older one.
  *
  * <p>Thread-safe. Any thread may use and close it.
  */

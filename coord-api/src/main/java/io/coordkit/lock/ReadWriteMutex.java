@@ -4,19 +4,19 @@ import java.util.concurrent.locks.Lock;
 import java.util.concurrent.locks.ReadWriteLock;
 
 /**
- * A named lock for readers and writers in all processes. Either any number of readers or one writer holds it at a time,
- * within the backend's {@link LockGuarantees}. Clients get it in the order of their requests to the store. So no reader
- * overtakes a waiting writer, and readers hold the lock together if no writer is between them.
+ * A named, distributed read-write lock. Either any number of readers or one writer holds it at a time, within the
+ * backend's {@link LockGuarantees}. The lock is fair: clients acquire it in the order of their requests to the store.
+ * So no reader overtakes a waiting writer, and readers hold the lock together if no writer is between them.
  *
  * <p>A writer's fencing token is greater than all earlier tokens. All readers between two writers have the same token,
- * which is the last writer's token plus one. So a resource that compares tokens accepts all these readers and refuses
- * older holders. It also refuses the last writer, if this writer has lost the lock and still writes. If the lock was
+ * which is the last writer's token plus one. So a resource that compares tokens accepts all these readers and rejects
+ * stale holders. It also rejects the last writer, if this writer has lost the lock and still writes. If the lock was
  * not held for a while, the store may have forgotten the last writer's token. The first reader then gets a new, greater
  * token, and the readers that hold the lock together with it get the same one.
  *
- * <p>A mutex of the same name is a different lock. Holds do not belong to threads. So code that has a hold of one
- * side and acquires the other side waits for itself; {@link #asReadWriteLock()} does not. Get a read-write lock from
- * {@link LockClient#readWrite}. Immutable and thread-safe.
+ * <p>A mutex of the same name is a different lock. Holds do not belong to threads. So code that holds the read lock and
+ * acquires the write lock, or the reverse, waits for itself. {@link #asReadWriteLock()} avoids this self-deadlock. Get
+ * a read-write lock from {@link LockClient#readWrite}. Immutable and thread-safe.
  */
 public final class ReadWriteMutex {
     private final Mutex read;
@@ -52,9 +52,10 @@ public final class ReadWriteMutex {
      * Returns this lock as a {@link ReadWriteLock} of the JDK. Its two locks are the
      * {@linkplain Mutex#asReentrantLock() reentrant locks} of {@link #read()} and {@link #write()}.
      *
-     * <p>A thread that has the write lock can also take the read lock. It then keeps the writer's token, and excludes
-     * all other threads, until it has unlocked both. A thread that has only the read lock cannot get the write lock:
-     * {@code lock} throws an {@link IllegalMonitorStateException}, and {@code tryLock} returns false at once.
+     * <p>A thread that holds the write lock can also acquire the read lock. It then keeps the writer's token, and
+     * excludes all other threads, until it has unlocked both. A thread that holds only the read lock cannot acquire the
+     * write lock: {@code lock} throws an {@link IllegalMonitorStateException}, and {@code tryLock} returns false at
+     * once.
      */
     public ReadWriteLock asReadWriteLock() {
         return new ReadWriteLock() {

@@ -1,4 +1,4 @@
-/** Locks with fencing tokens, semaphores and leader elections. */
+/** Distributed locks with fencing tokens, semaphores and leader election. */
 @NullMarked
 package io.coordkit.lock;
 

@@ -87,7 +87,7 @@ public final class Message {
     }
 
     /**
-     * The id of the message, which stays the same when a delivery is repeated. No other message has this id, even in
+     * The ID of the message, which stays the same when a delivery is retried. No other message has this ID, even in
      * another database.
      */
     public String id() {
@@ -100,7 +100,7 @@ public final class Message {
     }
 
     /**
-     * The key of the message, such as a customer's id. Messages with the same destination and key keep their order.
+     * The key of the message, such as a customer's ID. Messages with the same destination and key keep their order.
      * Empty if the message was sent without a key.
      */
     public Optional<String> key() {

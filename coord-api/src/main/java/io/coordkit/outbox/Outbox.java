@@ -6,15 +6,16 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores messages in the caller's own database transaction, and delivers them after its commit.
+ * A transactional outbox, which stores messages in the caller's database transaction, and delivers them after its
+ * commit.
  *
  * <p><b>Promised.</b> A message is delivered at least once after the commit, and never after a rollback. Messages with
- * the same destination and key arrive in the order of their commits, apart from duplicates. A message that fails is
- * repeated until it succeeds or an operator skips it. It blocks only the later messages of its key. Any number of
- * processes share the deliveries.
+ * the same destination and key arrive in commit order, apart from duplicates. A failed message is retried until it
+ * succeeds or an operator skips it. It blocks only the later messages of its key. Any number of processes share the
+ * deliveries.
  *
- * <p><b>Not promised.</b> A message can arrive twice, also after later messages of its key. An {@link Inbox} hides such
- * duplicates. Thread-safe.
+ * <p><b>Not promised.</b> A message can arrive twice, also after later messages of its key. An {@link Inbox} filters
+ * out such duplicates. Thread-safe.
  */
 public interface Outbox extends MessageWriter, AutoCloseable {
 
@@ -42,7 +43,7 @@ public interface Outbox extends MessageWriter, AutoCloseable {
      * MySQL and MariaDB. This method then fails. But it cannot notice that early end if the work has run DDL or called
      * a stored procedure on the connection that it gets.
      *
-     * @param work cannot commit or roll back. Each of its statements has a time limit, by default one minute. It may
+     * @param work cannot commit or roll back. Each of its statements has a timeout, by default one minute. It may
      *     return null
      * @throws SQLException if the work or the database fails. After a lost connection, the commit may have succeeded
      */
@@ -73,7 +74,7 @@ public interface Outbox extends MessageWriter, AutoCloseable {
     }
 
     /**
-     * Returns the inbox of a receiver, in the database of this outbox. Each receiver has its own set of ids.
+     * Returns the inbox of a receiver, in the database of this outbox. Each receiver has its own set of IDs.
      *
      * @param receiver 1 to 64 printable ASCII characters without spaces
      */
@@ -84,8 +85,8 @@ public interface Outbox extends MessageWriter, AutoCloseable {
 
     /**
      * Stops the deliveries of this process. Waits up to 5 s for running deliveries, which can still use this outbox.
-     * Then it interrupts them, and refuses their commits. Running transactions then get 5 s too. Other
-     * processes, or the next start, deliver the remaining messages. Idempotent.
+     * Then it interrupts them, and rejects their commits. Running transactions then get 5 s too. The remaining messages
+     * are delivered by other processes, or after the next startup. Idempotent.
      */
     @Override
     void close();

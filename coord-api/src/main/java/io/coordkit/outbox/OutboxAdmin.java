@@ -7,14 +7,14 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets operators see the undelivered messages of all processes, and repeat or skip them. Callers can drop messages, so
- * give only operators access. Times come from the database's clock.
+ * The admin API of the outbox, with which operators list, retry or skip the undelivered messages of all processes.
+ * Callers can drop messages, so give only operators access. Times come from the database's clock.
  *
  * <p>{@link #show}, {@link #retry} and {@link #skip} may scan the whole table. The table has no index on the message
- * id, because that index would make every message slower.
+ * ID, because that index would slow down every message.
  *
- * <p>Lists come in pages of up to {@code limit} entries, from 1 to 1,000. For the first page, pass an empty string as
- * {@code after}. For the next page, pass the {@code position()} of the last entry. All methods throw a
+ * <p>Lists are paginated, with up to {@code limit} entries per page, from 1 to 1,000. For the first page, pass an empty
+ * string as {@code after}. For the next page, pass the {@code position()} of the last entry. All methods throw a
  * {@link io.coordkit.BackendUnreachableException} if the database fails. Thread-safe.
  */
 public interface OutboxAdmin {
@@ -38,7 +38,7 @@ public interface OutboxAdmin {
      */
     List<Waiting> messages(String destination, @Nullable String key, String after, int limit);
 
-    /** Returns the message with this id. Empty if it is delivered, skipped or unknown. May read all messages. */
+    /** Returns the message with this ID. Empty if it is delivered, skipped or unknown. May read all messages. */
     Optional<Waiting> show(String id);
 
     /**
@@ -119,7 +119,7 @@ public interface OutboxAdmin {
          * The earliest time of the next attempt. While a process is delivering the message, this is the time at which
          * its claim expires.
          *
-         * <p>If processes keep dying while they deliver this message, the outbox stops repeating it until an operator
+         * <p>If processes keep dying while they deliver this message, the outbox stops retrying it until an operator
          * acts. The time is then in the year 9999.
          */
         Instant nextAttempt();

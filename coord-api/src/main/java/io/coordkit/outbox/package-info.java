@@ -1,4 +1,7 @@
-/** Messages that are sent if, and only if, a transaction commits, and that take effect once. */
+/**
+ * The transactional outbox and the idempotent consumer (inbox). A message is sent if, and only if, its transaction
+ * commits, and the inbox lets it take effect once.
+ */
 @NullMarked
 package io.coordkit.outbox;
 

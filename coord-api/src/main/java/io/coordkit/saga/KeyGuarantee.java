@@ -3,19 +3,19 @@ package io.coordkit.saga;
 import java.time.Duration;
 
 /**
- * What an outside service, such as a payment provider, guarantees about its idempotency keys. Such a key is an id that
- * you send with a call, so that the service can recognise a repeat. Immutable.
+ * The idempotency guarantee of an external service, such as a payment provider. You send an idempotency key with each
+ * call, so that the service can recognise a duplicate. Immutable.
  *
  * <p>Suppose that a charge times out, and the order is then aborted. Coordkit must undo the charge, but does not know
  * whether it took place. The guarantee tells Coordkit how to do this safely. In a saga, the charge is the action, and
  * the refund is its compensation. In a TCC transaction, they are the try and the cancel.
  *
- * <p>Every service must carry out the calls with one key at most once, even if they arrive at the same time. That alone
- * is not enough, because a delayed charge could arrive after its refund. So the service must also give one of two
+ * <p>Every service must execute calls with the same key at most once, even if they arrive concurrently. That alone is
+ * not enough, because a delayed charge could arrive after its refund. So the service must also give one of two
  * guarantees: {@link #repeatsAnswers} or {@link #remembersCancels}.
  *
- * <p>Coordkit repeats a call only while the service remembers its key. After that, an operator must check the call. A
- * repeat takes time to arrive, so subtract a margin from the time that the service promises.
+ * <p>Coordkit retries a call only while the service remembers its key. After that, an operator must check the call. A
+ * retry takes time to arrive, so subtract a margin from the key retention that the service promises.
  */
 public final class KeyGuarantee {
     private static final Duration MIN_MEMORY = Duration.ofSeconds(1);
@@ -32,8 +32,8 @@ public final class KeyGuarantee {
     }
 
     /**
-     * Declares that the service answers a repeated action as it answered the first one, even if that was a refusal.
-     * Suppose that a charge gets no answer, and the order is aborted. Coordkit then repeats the charge with the same
+     * Declares that the service answers a duplicate action as it answered the first one, even if that was a refusal.
+     * Suppose that a charge gets no answer, and the order is aborted. Coordkit then retries the charge with the same
      * key until the service answers. It runs the compensation only if the answer is a success.
      *
      * @param memory the minimum time for which the service remembers a key, counted from the first call with that key;

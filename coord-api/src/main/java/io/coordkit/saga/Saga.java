@@ -10,7 +10,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The definition of a saga, which is a sequence of steps that each commit by themselves. Immutable.
+ * The definition of a saga, which is a sequence of steps that each commit independently. Immutable.
  *
  * <p>The first steps each have a compensation, which undoes the step if the saga aborts. At most one pivot follows: a
  * step that may still refuse, but cannot be undone. The last steps cannot abort the saga. In this example, a refusal of
@@ -25,12 +25,12 @@ import org.jspecify.annotations.Nullable;
  *         .deadline(Duration.ofDays(3));
  * }</pre>
  *
- * <p>A refusal, the deadline, a signal's timeout or a cancellation aborts a saga. Its steps are then compensated in reverse order. A saga
- * keeps the version with which it started. So raise the version when you add, remove, rename or reorder steps, and
- * register the old one too until none of its sagas is open.
+ * <p>A refusal, the deadline, a signal's timeout or a cancellation aborts a saga. Its steps are then compensated in
+ * reverse order. A saga keeps the version with which it started. So increase the version when you add, remove, rename
+ * or reorder steps, and keep the old version registered until none of its sagas is open.
  *
- * <p>Each method that adds a step throws an {@link IllegalArgumentException} if the step is out of order, if its name is
- * taken, or if there are more than {@value #MAX_STEPS} steps.
+ * <p>Each method that adds a step throws an {@link IllegalArgumentException} if the step is out of order, if its name
+ * is taken, or if there are more than {@value #MAX_STEPS} steps.
  *
  * @param <I> the type of the input
  */
@@ -89,7 +89,7 @@ public final class Saga<I> {
 
     /**
      * Adds the pivot: the last step that may abort the saga by a refusal. The pivot itself cannot be undone, like the
-     * shipping of a parcel. Once it has begun, neither the deadline nor a cancellation aborts the saga. It is repeated
+     * shipping of a parcel. Once it has begun, neither the deadline nor a cancellation aborts the saga. It is retried
      * until it has succeeded or refused.
      */
     public Saga<I> pivot(SagaStep<? super I, ?> step) {

@@ -4,14 +4,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Lets operators list, retry, cancel and end sagas, settle their calls, and send their signals. To settle a call means
- * to tell Coordkit whether the call took effect. This interface also works in a process that has not registered the
- * sagas' definitions. Give only operators access. Thread-safe.
+ * The admin API for sagas, with which operators list, retry, cancel and end sagas, resolve their calls manually, and
+ * send their signals. To resolve (settle) a call means to tell Coordkit whether the call took effect. This interface
+ * also works in a process that has not registered the sagas' definitions. Give only operators access. Thread-safe.
  *
- * <p>A saga may continue while an operator looks at it. So each method that changes a saga takes the
- * {@link SagaDetails#revision} that the operator saw. If the saga has changed since or is no longer stored, the method
- * does nothing and returns false. Otherwise it stores the operator's name ({@code who}) and reason ({@code why}) with
- * the saga. Each has 1 to 300 characters.
+ * <p>A saga may continue while an operator looks at it. So each method that changes a saga uses optimistic locking: it
+ * takes the {@link SagaDetails#revision} that the operator saw. If the saga has changed since or is no longer stored,
+ * the method does nothing and returns false. Otherwise it stores the operator's name ({@code who}) and reason
+ * ({@code why}) with the saga. Each has 1 to 300 characters.
  *
  * <p>All methods throw a {@link io.coordkit.BackendUnreachableException} if the database fails.
  */
@@ -34,26 +34,26 @@ public interface SagaAdmin extends AutoCloseable {
     List<Version> versions();
 
     /**
-     * Repeats the saga's current action or compensation now. Use this after you have removed the cause of its failures.
+     * Retries the saga's current action or compensation now. Use this after you have removed the cause of its failures.
      * The saga no longer needs attention, and its attempts count from zero again.
      *
-     * <p>Check {@link SagaDetails#isRetrySafe} first. For example, an outside service may have forgotten the call's
+     * <p>Check {@link SagaDetails#isRetrySafe} first. For example, an external service may have forgotten the call's
      * idempotency key, or a local step may have committed a part of its writes. In these two cases, a retry declares
-     * that the earlier call had no effect, so the work could be done twice. Find out what has happened, and settle the
-     * call instead.
+     * that the earlier call had no effect, so the work could be done twice. Find out what has happened, and resolve the
+     * call manually instead.
      *
      * <p>If the saga needs attention because a signal has timed out, a retry starts the whole timeout again. A retry
      * never shortens a sleep or the wait for a signal.
      *
      * @throws IllegalStateException if the saga has finished. Also if a call has succeeded after an operator had
-     *     settled it; settle that late call first
+     *     resolved it; resolve that late call first
      */
     boolean retry(String id, String revision, String who, String why);
 
     /**
-     * Stops repeating the saga's current call, so that an operator can check whether it took effect, and then settle
-     * it. The saga waits for the operator, even after its deadline. A local step that is running is rolled back. A call
-     * to another service that has already begun may still take effect.
+     * Stops retrying the saga's current call, so that an operator can check whether it took effect, and then resolve it
+     * manually. The saga waits for the operator, even after its deadline. A local step that is running is rolled back.
+     * A call to another service that has already begun may still take effect.
      *
      * @throws IllegalStateException if the saga has finished, or has no call to stop because it sleeps or waits for a
      *     signal
@@ -68,10 +68,10 @@ public interface SagaAdmin extends AutoCloseable {
      * look, so that any change in the meantime is noticed.
      *
      * <p>An aborted saga stays aborted. The original call may still be on its way. If it succeeds after you have
-     * settled it, the saga needs attention again.
+     * resolved it, the saga needs attention again.
      *
      * @param tookEffect true marks the call as done, so that it does not run again. Pass true if the call or you have
-     *     done its work. That includes a compensation whose refund you have made by hand. False runs the call again,
+     *     done its work. That includes a compensation whose refund you have made manually. False runs the call again,
      *     with a new key, so pass it only if none of the call's work exists. In an aborted saga, an action never runs
      *     again: true compensates it, and false does not
      * @throws IllegalArgumentException if {@code tookEffect} is true for an action that has a result in the registered
@@ -86,13 +86,13 @@ public interface SagaAdmin extends AutoCloseable {
      * Tells Coordkit that the stopped action took effect, and supplies its result. For example, a charge got no answer,
      * and you have found its receipt at the payment provider.
      *
-     * <p>The result must match the step's format exactly, so a misspelt JSON property is refused; see
+     * <p>The result must match the step's format exactly, so a misspelt JSON property is rejected; see
      * {@code docs/reference/values.md}. This check needs the saga's definition. If this process has not registered it,
-     * a process that runs the saga makes the check later. If the result is refused then, the saga needs attention again
-     * at the same step.
+     * a process that runs the saga makes the check later. If the result is rejected then, the saga needs attention
+     * again at the same step.
      *
      * @param result the result in the format that the step's codec writes; at most 1 MiB
-     * @throws IllegalArgumentException if the result is too large or refused, or the call is a compensation
+     * @throws IllegalArgumentException if the result is too large or rejected, or the call is a compensation
      * @throws IllegalStateException if the saga does not need attention, or {@link SagaDetails.Call#canSettle} is false
      */
     default boolean settle(String id, String revision, byte[] result, String who, String why) {
@@ -106,12 +106,12 @@ public interface SagaAdmin extends AutoCloseable {
      *
      * <p>The value must match the signal's format exactly; see {@code docs/reference/values.md}. This check needs the
      * saga's definition. If this process has not registered it, a process that runs the saga makes the check later. If
-     * the value is refused then, the saga needs attention.
+     * the value is rejected then, the saga needs attention.
      *
      * @param value the value in the format that the signal's codec writes. The application may still send the same
-     *     signal later. With the same identity, that counts as a repeat. Otherwise the application gets an
+     *     signal later. With the same identity, that counts as a duplicate. Otherwise the application gets an
      *     exception, because Coordkit cannot tell whether both mean the same event
-     * @throws IllegalArgumentException if the value is refused, or larger than {@link SagaSignal#MAX_BYTES}
+     * @throws IllegalArgumentException if the value is rejected, or larger than {@link SagaSignal#MAX_BYTES}
      * @throws IllegalStateException unless the saga waits for a signal
      */
     default boolean signal(String id, String revision, byte[] value, String who, String why) {

@@ -10,11 +10,11 @@ import java.util.Optional;
  *
  * <p>The methods throw a {@link io.coordkit.BackendUnreachableException} if the database fails. They throw an
  * {@link IllegalStateException} if {@link Sagas} is closed. They also throw it if the saga is not stored, because the
- * transaction of its start has not committed or its retention is over.
+ * transaction that started it has not committed, or its retention period has expired.
  */
 public interface SagaRun {
 
-    /** The id with which the saga was started. */
+    /** The ID with which the saga was started. */
     String id();
 
     /** True if the call that returned this handle has started the saga; false if the saga existed before. */

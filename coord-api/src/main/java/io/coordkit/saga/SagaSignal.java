@@ -8,9 +8,9 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The name and the type of a signal, such as a payment that a webhook reports. A saga waits for it in a step of {@link
- * SagaStep#signal}, and {@link Sagas#signal} sends it. The sender needs only this object, and no definition of the saga.
- * Immutable.
+ * The name and the type of a saga's signal, which is an external event such as a payment that a webhook reports. A saga
+ * waits for it in a step of {@link SagaStep#signal}, and {@link Sagas#signal} sends it. The sender needs only this
+ * object, and no definition of the saga. Immutable.
  *
  * <p>A step that is already running does not wait for the transaction that sends a signal. The exception is a {@code
  * SERIALIZABLE} transaction on MySQL or MariaDB, where the signal locks the rows that it reads.
@@ -33,25 +33,26 @@ public final class SagaSignal<V> {
     }
 
     /**
-     * Creates the description of a signal whose values have an identity, such as the id of a payment. Keep it in a
+     * Creates the description of a signal whose values have an identity, such as the ID of a payment. Keep it in a
      * constant that the saga and the sender share.
      *
-     * <p>A value with the same identity as the accepted one is a repeat, whatever else differs. The saga keeps the first
-     * value.
+     * <p>A value with the same identity as the accepted one is a duplicate, whatever else differs. The saga keeps the
+     * first value.
      *
      * @param name 1 to 64 ASCII letters, digits, dots, hyphens and underscores. It is also the name of the step
      * @param codec converts the value to bytes
      * @param identity returns one property of a value, for example {@code Payment::id}. It must be neither null nor
-     *     blank, and is compared with {@code equals}. It is also applied to stored values, so never rename this property
+     *     blank, and is compared with {@code equals}. It is also applied to stored values, so never rename this
+     *     property
      */
     public static <V> SagaSignal<V> named(String name, Codec<V> codec, Function<? super V, ?> identity) {
         return new SagaSignal<>(name, codec, Objects.requireNonNull(identity, "identity"));
     }
 
     /**
-     * Creates the description of a signal whose whole value is its identity, such as a text with the id of a payment.
-     * Only an equal value is a repeat. So if two deliveries of one event can differ, use {@link #named(String, Codec,
-     * Function)}.
+     * Creates the description of a signal whose whole value is its identity, such as a text with the ID of a payment.
+     * Only an equal value is a duplicate. So if two deliveries of one event can differ, use
+     * {@link #named(String, Codec, Function)}.
      *
      * @param name as for the signal with an identity
      * @param codec converts the value to bytes. Equal values must give equal bytes

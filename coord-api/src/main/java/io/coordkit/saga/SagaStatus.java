@@ -2,10 +2,10 @@ package io.coordkit.saga;
 
 import java.util.Optional;
 
-/** The stored state of one saga at one moment. Immutable. */
+/** A snapshot of the stored state of one saga. Immutable. */
 public interface SagaStatus {
 
-    /** The id with which the saga was started. */
+    /** The ID with which the saga was started. */
     String id();
 
     /** The name of the saga's definition. */

@@ -20,18 +20,19 @@ import org.jspecify.annotations.Nullable;
  *
  * <ul>
  *   <li>A <b>local</b> step writes to the database of the sagas. Its writes commit together with the saga's progress,
- *       so they take effect once. Its code may run several times, and must have no other effects.
+ *       so they take effect once. Its code may run several times, and must have no other side effects.
  *   <li>A <b>remote</b> step calls a Coordkit participant in another service. That participant contains the action and
- *       the compensation, and recognises repeated calls.
- *   <li>An <b>outside</b> step calls any other service, with an idempotency key. Its code may run several times, also in
- *       several processes at once. Give each call a time limit.
+ *       the compensation, and deduplicates calls.
+ *   <li>An <b>external</b> step ({@code outside}) calls any other service, with an idempotency key. Its code may run
+ *       several times, also in several processes at once. Set a timeout on each call.
  *   <li>A <b>signal</b> step waits for a value from the application, and a <b>sleep</b> waits for a time. A saga that
- *       waits takes no thread and no memory. See {@code docs/guides/signals.md}.
+ *       waits uses no thread and no memory. See {@code docs/guides/signals.md}.
  * </ul>
  *
- * <p>An action refuses by throwing a {@link RefusedException} with a business reason. After any other exception, it is
- * repeated. A compensation cannot refuse, and is repeated after every exception. A name has 1 to 64 ASCII letters,
- * digits, dots, hyphens and underscores. A result can have up to 1 MiB. The code must be thread-safe.
+ * <p>An action refuses by throwing a {@link RefusedException} with a business reason. After any other exception, the
+ * action is retried. A compensation cannot refuse, and is retried after every exception. A step's name has 1 to 64
+ * ASCII letters, digits, dots, hyphens and underscores. A result can have up to 1 MiB. The step's code must be
+ * thread-safe.
  *
  * @param <I> the type of the saga's input
  * @param <R> the type of the result; {@code Void} if there is none
@@ -106,7 +107,7 @@ public final class SagaStep<I, R> {
         return new SagaStep<>(name, participant.result().orElse(null), new StepCode.Remote<>(participant, request));
     }
 
-    /** Returns a call to an outside service, with a result and a compensation. */
+    /** Returns a call to an external service, with a result and a compensation. */
     public static <I, R> SagaStep<I, R> outside(
             String name,
             KeyGuarantee guarantee,
@@ -117,14 +118,14 @@ public final class SagaStep<I, R> {
     }
 
     /**
-     * Returns a step that calls an outside service and has a result. It has no compensation, so it cannot be undone.
+     * Returns a step that calls an external service and has a result. It has no compensation, so it cannot be undone.
      */
     public static <I, R> SagaStep<I, R> outside(
             String name, KeyGuarantee guarantee, Codec<R> result, Action<Outside, I, R> action) {
         return new SagaStep<>(name, result, new StepCode.Outside<>(guarantee, action, null));
     }
 
-    /** Returns a call to an outside service with a compensation, and without a result. */
+    /** Returns a call to an external service with a compensation, and without a result. */
     public static <I> SagaStep<I, Void> outside(
             String name, KeyGuarantee guarantee, Work<Outside, I> action, Work<Outside, I> compensation) {
         return new SagaStep<>(
@@ -132,7 +133,7 @@ public final class SagaStep<I, R> {
     }
 
     /**
-     * Returns a step that calls an outside service and has no result. It has no compensation, so it cannot be undone.
+     * Returns a step that calls an external service and has no result. It has no compensation, so it cannot be undone.
      */
     public static <I> SagaStep<I, Void> outside(String name, KeyGuarantee guarantee, Work<Outside, I> action) {
         return new SagaStep<>(name, null, new StepCode.Outside<>(guarantee, asAction(action), null));

@@ -5,16 +5,17 @@ import java.sql.SQLException;
 import java.util.Optional;
 
 /**
- * Starts and runs sagas. All processes on one database share the work: if one dies, another one continues its sagas.
- * The module {@code txn-saga} implements this interface, and {@code docs/guides/sagas.md} describes it. Thread-safe.
+ * The saga orchestrator, which starts and runs sagas. All processes on one database share the work: if one dies,
+ * another one takes over its sagas. The module {@code txn-saga} implements this interface, and
+ * {@code docs/guides/sagas.md} describes it. Thread-safe.
  *
- * <p>A saga's id has 1 to 64 printable ASCII characters without spaces. It is safe to repeat a start. If a saga with
- * the id is already stored, {@code start} returns that saga, and starts no second one. But if the stored saga has
+ * <p>A saga's ID has 1 to 64 printable ASCII characters without spaces. Starting a saga is idempotent. If a saga with
+ * the ID is already stored, {@code start} returns that saga, and starts no second one. But if the stored saga has
  * another name or input, {@code start} throws an {@link IllegalArgumentException}. Inputs are compared with the codec
- * of the stored saga's version. An id can be used again when its saga has finished and its retention is over.
+ * of the stored saga's version. An ID can be reused when its saga has finished and its retention period has expired.
  *
  * <p>The methods throw an {@link IllegalStateException} after {@link #close}, or for a definition that is not
- * registered. If they throw a {@link io.coordkit.BackendUnreachableException}, repeat the call with the same arguments.
+ * registered. If they throw a {@link io.coordkit.BackendUnreachableException}, retry the call with the same arguments.
  */
 public interface Sagas extends AutoCloseable {
 
@@ -41,13 +42,13 @@ public interface Sagas extends AutoCloseable {
     /**
      * Stores a saga in the caller's transaction. The saga runs if, and only if, that transaction commits.
      *
-     * <p>If a saga with this id already exists, this call can lock its row. That saga then cannot continue until the
+     * <p>If a saga with this ID already exists, this call can lock its row. That saga then cannot continue until the
      * caller's transaction ends.
      *
      * @param transaction a connection to the database of the sagas, without auto-commit
      * @throws IllegalStateException if the connection has auto-commit, or leads to another database
      * @throws SQLException if a statement fails. Roll the transaction back then. Above {@code READ COMMITTED}, a
-     *     simultaneous start with the same id can cause a serialization failure
+     *     simultaneous start with the same ID can cause a serialization failure
      */
     <I> SagaRun start(Connection transaction, Saga<I> definition, String id, I input) throws SQLException;
 
@@ -62,7 +63,7 @@ public interface Sagas extends AutoCloseable {
 
     /**
      * Sends a signal to a saga, and commits it at once. The saga's definition need not be registered. If the call
-     * fails, repeat it: if the first call did store the signal, the second one returns {@link SignalOutcome#REPEATED}.
+     * fails, retry it: if the first call did store the signal, the second one returns {@link SignalOutcome#REPEATED}.
      *
      * @throws IllegalArgumentException if the saga has no step for this signal, if the value is larger than
      *     {@link SagaSignal#MAX_BYTES} or lacks its identity, or if the registered step cannot read the value. Nothing
@@ -104,15 +105,15 @@ public interface Sagas extends AutoCloseable {
         throw new UnsupportedOperationException("These sagas have no signals");
     }
 
-    /** Returns the saga with this id; empty if none is stored. Its definition need not be registered. */
+    /** Returns the saga with this ID; empty if none is stored. Its definition need not be registered. */
     Optional<SagaRun> find(String id);
 
     /** Returns the operations for operators. */
     SagaAdmin admin();
 
     /**
-     * Stops running sagas, and leaves them to other processes or to the next start. Waits up to 5 s for running steps,
-     * which can still use this object. A local step that takes longer is rolled back. Idempotent.
+     * Stops running sagas, and leaves them to other processes or to the next startup. Waits up to 5 s for running
+     * steps, which can still use this object. A local step that takes longer is rolled back. Idempotent.
      */
     @Override
     void close();

@@ -1,13 +1,14 @@
 package io.coordkit.saga;
 
 /**
- * What has happened to a signal. Compare it with the constants of this class. Later versions may add outcomes.
+ * The outcome of sending a signal to a saga. Compare it with the constants of this class. Later versions may add
+ * outcomes.
  *
  * <p>Suppose that the signal reports a payment. The sender must then handle three cases:
  *
  * <ul>
  *   <li>{@link #isTaken}: the saga uses the payment, or compensates it. Do nothing.
- *   <li>{@link #isRejected}: the saga will never take the payment. Refund it. A repeated signal is rejected again, so
+ *   <li>{@link #isRejected}: the saga will never take the payment. Refund it. A duplicate signal is rejected again, so
  *       refund each payment only once.
  *   <li>Neither: nothing is stored or decided. Do not refund, and send the signal again later.
  * </ul>
@@ -32,7 +33,7 @@ public final class SignalOutcome {
     public static final SignalOutcome TOO_EARLY = new SignalOutcome("TOO_EARLY", false, false);
 
     /**
-     * No saga with this id is visible to the sender's transaction. Perhaps the transaction that starts the saga has not
+     * No saga with this ID is visible to the sender's transaction. Perhaps the transaction that starts the saga has not
      * committed yet. Or the saga has finished, and was deleted after its retention. In the second case, the saga may
      * have accepted the same signal earlier, so do not treat this outcome as a rejection.
      */

@@ -1,4 +1,4 @@
-/** Sagas: steps in order, each with a compensation. Begin with {@link io.coordkit.saga.Saga}. */
+/** Sagas: sequences of steps with compensations. Begin with {@link io.coordkit.saga.Saga}. */
 @NullMarked
 package io.coordkit.saga;
 

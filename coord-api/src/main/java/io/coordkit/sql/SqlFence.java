@@ -22,17 +22,17 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Protects rows of a table from writes of clients that have lost their lock. Each lock holder has a fencing token,
- * which is greater than those of earlier holders. Each row stores the greatest token that it has seen, and a holder
- * with a smaller token is refused. The table needs two columns, {@code fence_era INT NOT NULL} and
- * {@code fence_token BIGINT NOT NULL}, both initially 0.
+ * A fencing token check for SQL, which protects a table's rows from writes by clients that have lost their lock. Each
+ * lock holder has a fencing token, which is greater than those of earlier holders. Each row stores the greatest token
+ * that it has seen, and a holder with a smaller token is rejected. The table needs two columns,
+ * {@code fence_era INT NOT NULL} and {@code fence_token BIGINT NOT NULL}, both initially 0.
  *
  * <p>Call {@link #enter} in the transaction that writes the row, before the first read that a write depends on. The
  * method stores the token and locks the row until the transaction ends. With auto-commit on, the row is unlocked at
  * once, so no later statement is protected. The fence then logs a warning, once.
  *
  * <p>The era is a number that you configure. Raise it when the lock store is replaced, restored or rebuilt, because the
- * tokens of two stores cannot be compared. The row then accepts tokens of the new era, and refuses those of older eras.
+ * tokens of two stores cannot be compared. The row then accepts tokens of the new era, and rejects those of older eras.
  *
  * <p>The column types are checked at the first use, so keep one instance for each table. Thread-safe. Source:
  * Kleppmann, "How to do distributed locking", 2016.

@@ -1,4 +1,4 @@
-/** Fences and schemas in a database. */
+/** Fencing token checks and schemas for SQL databases. */
 @NullMarked
 package io.coordkit.sql;
 

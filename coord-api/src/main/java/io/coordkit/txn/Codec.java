@@ -4,23 +4,25 @@ import java.io.IOException;
 import java.util.function.Function;
 
 /**
- * Converts the requests or results of a participant to bytes and back. Implementations must be thread-safe.
+ * A serializer, which converts the requests or results of a participant to bytes and back. Implementations must be
+ * thread-safe.
  *
- * <p>Equal requests must give equal bytes, in every process. A participant recognises a repeated call by the hash of
- * its request, and refuses a call with other bytes. The bytes stay in databases until the transaction is finished. So
- * a new version of the application must still read what the last one wrote.
+ * <p>Serialization must be deterministic: equal requests must give equal bytes, in every process. A participant
+ * recognises a duplicate call by the hash of its request, and refuses a call with other bytes. The bytes stay in
+ * databases until the transaction is finished. So a new version of the application must still read what the previous
+ * version wrote.
  *
  * <p>Before Coordkit stores a result or the input of a saga, it checks that the codec can read the bytes back. If that
- * fails, the value is refused.
+ * fails, the value is rejected.
  *
  * <p>The module {@code coord-codecs} has codecs for protobuf and Jackson.
  *
- * <p>A result that an operator enters is read strictly. The codecs for Jackson refuse an unknown, missing or repeated
- * property at any depth, a value of another type, a value that reading would change, text after the JSON, {@code null},
- * no text, and a byte order mark. Those for Protobuf refuse unknown and repeated fields, and zero bytes for a message
- * that has fields. With the lite runtime, unknown fields and zero bytes pass. The codec for text refuses a blank text,
- * a line break at the end, and a byte order mark. With your own codec, the bytes must stay the same when they are read
- * and written again, except for their order and white space.
+ * <p>A result that an operator enters is parsed strictly. The codecs for Jackson reject an unknown, missing or
+ * duplicate property at any depth, a value of another type, a value that reading would change, text after the JSON,
+ * {@code null}, empty input, and a byte order mark. Those for Protobuf reject unknown and duplicate fields, and zero
+ * bytes for a message that has fields. With the lite runtime, unknown fields and zero bytes pass. The codec for text
+ * rejects a blank text, a trailing line break, and a byte order mark. With your own codec, the bytes must stay the same
+ * when they are read and written again, except for their order and white space.
  *
  * @param <T> the type of the objects
  */
@@ -48,7 +50,7 @@ public interface Codec<T> extends PayloadReader<T> {
         };
     }
 
-    /** Returns the codec for texts in UTF-8. It refuses malformed texts and bytes, and never replaces a character. */
+    /** Returns the codec for texts in UTF-8. It rejects malformed texts and bytes, and never replaces a character. */
     static Codec<String> text() {
         return new TextCodec();
     }

@@ -4,9 +4,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * The caller's own writes in the database that contains the coordinator's log. For example, a shop inserts its order
- * row here. These writes commit in the same database transaction as the decision to commit. So the order exists only if
- * the distributed transaction is committed.
+ * The local work of a distributed transaction: the caller's writes to the database that contains the transaction log.
+ * For example, a shop inserts its order row here. These writes commit in the same database transaction as the commit
+ * decision. So the order exists only if the distributed transaction is committed.
  *
  * <p>The work runs on the caller's thread, with its tenant, user and trace. It does not join a database transaction
  * that the caller has open. If a routing data source gives this thread a connection to another database than the log's,
@@ -16,11 +16,11 @@ import java.sql.SQLException;
  * Examples are a log in the files of an embedded H2, and the setting {@code own-writes-as-caller=false}. See
  * {@code docs/reference/your-code.md}.
  *
- * <p>A statement is cancelled if it takes one minute. If the log's data source has a time limit of its own,
- * that limit applies instead. On MySQL, this is {@code socketTimeout} in the URL.
+ * <p>A statement is cancelled if it takes one minute. If the log's data source has a timeout of its own, that timeout
+ * applies instead. On MySQL, this is {@code socketTimeout} in the URL.
  *
- * <p>An interrupt of the caller's thread can end the work while it waits for a connection. On a virtual thread, it can
- * also end a statement.
+ * <p>An interrupt of the caller's thread can abort the work while it waits for a connection. On a virtual thread, an
+ * interrupt can also abort a statement.
  *
  * @param <T> what the transaction's body returned
  */

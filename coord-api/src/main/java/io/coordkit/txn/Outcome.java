@@ -1,13 +1,13 @@
 package io.coordkit.txn;
 
 /**
- * The result of running a transaction, as far as it is known when {@code run} returns. Immutable.
+ * The outcome of a distributed transaction, as far as it is known when {@code run} returns. Immutable.
  *
  * @param <T> what the transaction's body returned
  */
 public sealed interface Outcome<T> {
 
-    /** The transaction's global id. */
+    /** The transaction ID. */
     String gid();
 
     /**
@@ -51,7 +51,7 @@ public sealed interface Outcome<T> {
      * The transaction was run inside the body of another transaction, and has become a part of that outer transaction.
      * Nothing is decided yet. The branches will have the outcome of the outer transaction.
      *
-     * @param gid the global id of the outer transaction
+     * @param gid the ID of the outer transaction
      */
     record Joined<T>(String gid, T value) implements Outcome<T> {}
 

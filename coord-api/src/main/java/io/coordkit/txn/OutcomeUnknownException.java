@@ -4,15 +4,15 @@ import io.coordkit.txn.internal.OtherWorkException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Thrown if the caller needs the outcome of a transaction, and it is not known here. The transaction may be committed.
- * So do not repeat the work under another global id. Ask {@link TxnService#outcome} later.
+ * Thrown if the caller needs the outcome of a transaction, but this process does not know it. The transaction may have
+ * committed. So do not retry it under another transaction ID ({@code gid}). Ask {@link TxnService#outcome} later.
  */
 public final class OutcomeUnknownException extends TxnException {
     private static final long serialVersionUID = 1L;
 
     private final String gid;
 
-    /** Creates the exception for the transaction with that global id. */
+    /** Creates the exception for the transaction with that ID. */
     public OutcomeUnknownException(String gid, @Nullable Throwable cause) {
         super(
                 cause instanceof OtherWorkException
@@ -24,7 +24,7 @@ public final class OutcomeUnknownException extends TxnException {
         this.gid = gid;
     }
 
-    /** The transaction's global id. */
+    /** The transaction ID. */
     public String gid() {
         return gid;
     }

@@ -6,7 +6,7 @@ package io.coordkit.txn;
  *
  * <ul>
  *   <li>{@code TccSteps}: try, confirm and cancel in your own database
- *   <li>{@code OutsideSteps.withGuarantee}: try, confirm and cancel at an outside service
+ *   <li>{@code OutsideSteps.withGuarantee}: try, confirm and cancel at an external service
  *   <li>{@code GuardedSagaParticipant.steps}: an action and its compensation, for sagas
  * </ul>
  *

@@ -5,8 +5,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What the caller and a participant must agree on: the participant's name, and how its request and its result become
- * bytes. Keep it in a constant that both sides share. Only the bytes are stored and sent, never the name of a class.
+ * The contract between a caller and a participant: the participant's name, and the codecs of its request and its
+ * result. Keep it in a constant that both sides share. Only the bytes are stored and sent, never the name of a class.
  * Immutable.
  *
  * <pre>{@code

@@ -9,9 +9,9 @@ import org.jspecify.annotations.Nullable;
  * Thrown by a participant's business logic to refuse a try or a prepare, for example because a product is out of stock.
  * The participant's local transaction is rolled back, and the whole distributed transaction is aborted.
  *
- * <p>The reason is for people. The caller of the transaction gets up to 500 characters of it, and may show them to
- * customers. The optional business code is for programs. The caller finds it in {@link AbortCause#businessCode}. The
- * reason and the code are often copied from the answer of another service. So a null or malformed value causes no
+ * <p>The reason is human-readable. The caller of the transaction gets up to 500 characters of it, and may show them to
+ * customers. The optional business code is machine-readable. The caller finds it in {@link AbortCause#businessCode}.
+ * The reason and the code are often copied from the answer of another service. So a null or malformed value causes no
  * error, and the call is still refused.
  */
 public final class RefusedException extends CoordException {

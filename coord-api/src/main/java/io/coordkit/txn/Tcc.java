@@ -3,14 +3,14 @@ package io.coordkit.txn;
 import java.time.Duration;
 
 /**
- * Runs Try-Confirm-Cancel transactions. Each participant first reserves what it needs (try). If all participants have
- * reserved, the coordinator records the decision to commit, and every participant uses its reservation (confirm).
- * Otherwise, every participant gives its reservation back (cancel). The part of a transaction that one participant does
- * is called a branch.
+ * The coordinator of distributed transactions with TCC (Try-Confirm-Cancel). Each participant first reserves what it
+ * needs (try). If all participants have reserved, the coordinator records the decision to commit, and every participant
+ * uses its reservation (confirm). Otherwise, every participant releases its reservation (cancel). A branch is one
+ * participant's part of a transaction.
  *
- * <p>The coordinator writes nothing to the log before the decision. It repeats confirms and cancels until the
+ * <p>The coordinator writes nothing to the log before the decision. It retries confirms and cancels until the
  * participant acknowledges them, also after a crash. If a reservation is neither confirmed nor cancelled for some time,
- * its participant asks the log for the outcome. Thread-safe.
+ * its participant sends an outcome query to the log. Thread-safe.
  *
  * <p>Sources: Pat Helland, "Life beyond Distributed Transactions", CIDR 2007; Guy Pardon, "Try-Confirm/Cancel (TCC)",
  * Atomikos.
@@ -20,8 +20,8 @@ public interface Tcc extends TxnService {
     /**
      * Creates a new transaction. Nothing happens before {@link TccCall#run}.
      *
-     * @param gid the global id of the transaction: 1 to 64 printable ASCII characters without spaces, case-sensitive. A
-     *     gid has only one outcome, so never use the same gid for different work
+     * @param gid the transaction ID: 1 to 64 printable ASCII characters without spaces, case-sensitive. A gid has only
+     *     one outcome, so never use the same gid for different work
      * @throws IllegalArgumentException if the gid is malformed
      */
     TccCall begin(String gid);
@@ -53,7 +53,7 @@ public interface Tcc extends TxnService {
          * fails, no participant of the outer transaction is called either. The outer {@code run} then throws a
          * {@link TxnException}, even if the outer body catches the failure.
          *
-         * <p>If an earlier run with the same gid (global transaction id) is already decided, the result is that
+         * <p>If an earlier run with the same transaction ID ({@code gid}) is already decided, the result is that
          * decision. Branches that have taken effect do not take effect again. Branches that the earlier run did not
          * enlist take no effect.
          *
@@ -66,7 +66,7 @@ public interface Tcc extends TxnService {
         <T> Outcome<T> run(TccBody<T> body) throws InterruptedException;
 
         /**
-         * Does the same as {@link #run(TccBody)}, and commits the caller's own writes together with the decision. When
+         * Does the same as {@link #run(TccBody)}, and commits the caller's local work together with the decision. When
          * every branch has been tried, {@code work} runs in the database that contains the coordinator's log. A single
          * database transaction commits the writes and the decision. So both become durable, or neither.
          *

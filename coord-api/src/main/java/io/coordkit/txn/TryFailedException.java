@@ -3,9 +3,9 @@ package io.coordkit.txn;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Ends the body of a transaction, because {@link TccTransaction#call} got no result. For example, the participant has
- * refused, or has not answered by the deadline. Do not catch the exception: {@code run} catches it, and returns the
- * outcome. This run can no longer commit, even if the body catches the exception.
+ * Thrown to end the body of a TCC transaction if {@link TccTransaction#call} got no result. For example, the
+ * participant has refused, or has not answered by the deadline. Do not catch the exception: {@code run} catches it, and
+ * returns the outcome. This run can no longer commit, even if the body catches the exception.
  */
 public final class TryFailedException extends TxnException {
     private static final long serialVersionUID = 1L;

@@ -5,12 +5,12 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * Runs two-phase commit transactions. The body of a transaction writes to several databases. Each database then
- * prepares, which is a promise to commit when it is told to. If all databases have prepared, the coordinator records
- * the decision, and all of them commit. Otherwise, all of them roll back.
+ * The coordinator of distributed transactions with two-phase commit (2PC, XA). The body of a transaction writes to
+ * several databases. Each database then prepares, which is a promise to commit when it is told to. If all databases
+ * have prepared, the coordinator records the decision, and all of them commit. Otherwise, all of them roll back.
  *
- * <p>The databases keep the written rows locked from the first statement until the second phase. So keep transactions
- * short, and write few rows. Thread-safe.
+ * <p>The databases hold the row locks of these writes from the first statement until the second phase. So keep
+ * transactions short, and write few rows. Thread-safe.
  *
  * <p>Sources: Jim Gray, "Notes on Data Base Operating Systems", 1978; X/Open, "Distributed Transaction Processing: The
  * XA Specification", 1991.
@@ -20,8 +20,8 @@ public interface TwoPhase extends TxnService {
     /**
      * Creates a new transaction. Nothing happens before {@link TwoPhaseCall#run}.
      *
-     * @param gid the global id of the transaction: 1 to 64 printable ASCII characters without spaces, case-sensitive. A
-     *     gid has only one outcome, so never use the same gid for different work
+     * @param gid the transaction ID: 1 to 64 printable ASCII characters without spaces, case-sensitive. A gid has only
+     *     one outcome, so never use the same gid for different work
      * @throws IllegalArgumentException if the gid is malformed
      */
     TwoPhaseCall begin(String gid);
@@ -87,17 +87,17 @@ public interface TwoPhase extends TxnService {
 
         /**
          * Runs {@code body}, which writes to databases and enlists remote participants. Then all branches prepare (in
-         * parallel, unless {@link #prepareInOrder} was called), the coordinator decides, and this method returns as soon
-         * as the decision is durable.
+         * parallel, unless {@link #prepareInOrder} was called), the coordinator decides, and this method returns as
+         * soon as the decision is durable.
          *
          * <p>If this method is called inside the body of another transaction, on the same thread and coordinator, it
          * joins that outer transaction. The result is then {@link Outcome.Joined}. If this inner body fails, the outer
          * transaction is rolled back too. The outer {@code run} then throws a {@link TxnException}, even if the outer
          * body catches the failure.
          *
-         * <p>If an earlier run with the same gid (global transaction id) is already decided, the writes of this body
-         * are rolled back, and the result is the earlier decision. This also holds if this body fails, for example
-         * on a duplicate key. The value of an {@link Outcome.Committed} is then null.
+         * <p>If an earlier run with the same transaction ID ({@code gid}) is already decided, the writes of this body
+         * are rolled back, and the result is the earlier decision. This also holds if this body fails, for example on a
+         * duplicate key. The value of an {@link Outcome.Committed} is then null.
          *
          * @throws TxnException if the body failed with a checked exception, which is the cause. An unchecked exception
          *     is thrown as it is. In both cases, everything that this run has written is rolled back

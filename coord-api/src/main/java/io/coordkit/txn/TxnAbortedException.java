@@ -13,7 +13,7 @@ public final class TxnAbortedException extends TxnException {
         this.reason = reason;
     }
 
-    /** The transaction's global id. {@link TxnService#abortCause} returns the cause of the abort as a code. */
+    /** The transaction ID. {@link TxnService#abortCause} returns the cause of the abort as a code. */
     public String gid() {
         return gid;
     }

@@ -6,10 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The operations that every transaction coordinator offers, whatever kind of transaction it runs. An example is asking
- * for a transaction's outcome. Thread-safe.
- */
+/** The operations that all transaction coordinators share, such as querying a transaction's outcome. Thread-safe. */
 public interface TxnService extends AutoCloseable {
 
     /**
@@ -22,16 +19,16 @@ public interface TxnService extends AutoCloseable {
      *
      * <ul>
      *   <li>If the log has a decision, {@code work} does not run. The log forgets a decision after its retention.
-     *   <li>Simultaneous callers of this service with the same gid share one run, and get its outcome. If that run
-     *       throws an exception, only its own caller gets it. The next caller then reads the log, and runs its own work
-     *       if there is no decision. An interrupted run is usually aborted, so the other callers get that abort.
+     *   <li>Concurrent callers of this service with the same gid share one run, and get its outcome. If that run throws
+     *       an exception, only its own caller gets it. The next caller then reads the log, and runs its own work if
+     *       there is no decision. An interrupted run is usually aborted, so the other callers get that abort.
      *   <li>If the outcome of the run is {@link Outcome.Unknown}, this method waits for the decision in the log.
      * </ul>
      *
      * <p><b>Several processes</b> or coordinators do not share a run. Until the log has a decision, each of them may
      * run its own {@code work}, also at the same time or after a crash. All get the same decision, and each branch
-     * takes effect at most once. So every run must enlist the same branches, and its other effects must be safe to
-     * repeat.
+     * takes effect at most once. So every run must enlist the same branches, and its other side effects must be
+     * idempotent.
      *
      * <p>The default implementation shares no runs between callers. A wrapper of a service must forward this method.
      *
@@ -44,8 +41,8 @@ public interface TxnService extends AutoCloseable {
      *     committed for {@linkplain Outcome.Unknown other work}. But if the log has that decision from the start,
      *     {@code work} does not run, and the participants cannot be compared. The mistake is then noticed only if one
      *     transaction is TCC and the other a two-phase commit
-     * @throws TxnException if the log cannot be read at first, for example a {@link LogUnavailableException}. The work of
-     *     this caller has not run then
+     * @throws TxnException if the log cannot be read at first, for example a {@link LogUnavailableException}. The work
+     *     of this caller has not run then
      * @throws IllegalStateException if this method is called inside its own work, or inside the body of a transaction
      *     of this service. Also if the work has run another gid
      * @throws InterruptedException if the caller's own work throws it
@@ -113,7 +110,7 @@ public interface TxnService extends AutoCloseable {
 
     /**
      * Accepts no more transactions, and stops. Unfinished transactions stay in the log. If another coordinator uses the
-     * log, it takes them over at once. Otherwise, this coordinator continues them at its next start.
+     * log, it takes them over at once. Otherwise, this coordinator resumes them at its next startup.
      */
     @Override
     void close();

@@ -1,4 +1,4 @@
-/** Transactions, their participants and their outcomes. */
+/** Distributed transactions, their participants and their outcomes. */
 @NullMarked
 package io.coordkit.txn;
 

@@ -7,11 +7,11 @@ import java.time.Instant;
  * One call from a coordinator to a participant about one branch. A branch is one participant's part of a transaction.
  * Immutable.
  *
- * @param gid the global id of the transaction: 1 to 64 printable ASCII characters
- * @param branch the branch's id within the transaction: 1 to 32 printable ASCII characters, the same at every repeat
+ * @param gid the transaction ID: 1 to 64 printable ASCII characters
+ * @param branch the branch's ID within the transaction: 1 to 32 printable ASCII characters, the same at every retry
  * @param participant the name under which the coordinator knows the participant
  * @param operation what to do
- * @param attempt 1 for the first call of that operation by this coordinator, and one more for each repeat. Another
+ * @param attempt 1 for the first call of that operation by this coordinator, and one more for each retry. Another
  *     coordinator may have called before, so 1 does not prove that the branch is new
  * @param origin the coordinator that calls, and the log that has the outcome of the transaction
  * @param payload the same for all operations of the branch

@@ -4,16 +4,16 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * Connects a coordinator to a participant, by a local call or by a network client. The participant must get each call
- * unchanged, because the log recognises a branch by the call's values. Thread-safe.
+ * The transport from a coordinator to a participant: an in-process call or a network client. The participant must get
+ * each call unchanged, because the log recognises a branch by the call's values. Thread-safe.
  */
 @FunctionalInterface
 public interface BranchEndpoint extends AutoCloseable {
 
     /**
      * Delivers the call to the participant. The returned stage completes with the participant's answer, within the
-     * endpoint's own call timeout. If there is no answer, the stage fails. The coordinator then repeats the call,
-     * because the participant may have carried it out or not.
+     * endpoint's own call timeout. If there is no answer, the stage fails. The coordinator then retries the call,
+     * because it is unknown whether the participant has executed it.
      *
      * <p>If a participant has no capacity for the call, let the stage fail with a
      * {@link io.coordkit.txn.ParticipantBusyException}.
@@ -21,7 +21,7 @@ public interface BranchEndpoint extends AutoCloseable {
     CompletionStage<BranchReply> call(BranchCall call);
 
     /**
-     * Delivers a try as {@link #call} does, and also returns its result. A repeated try returns the same result,
+     * Delivers a try as {@link #call} does, and also returns its result. A duplicate try returns the same result,
      * whichever of the two methods delivered the first one.
      *
      * <p>By default, this method refuses without delivering the try. So an endpoint that wraps another one must forward

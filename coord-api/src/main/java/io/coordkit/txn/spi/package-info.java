@@ -1,4 +1,4 @@
-/** The interfaces of transaction logs and of endpoints for participants. */
+/** The service provider interfaces (SPI) for transaction logs and participant endpoints. */
 @NullMarked
 package io.coordkit.txn.spi;
 
