@@ -14,7 +14,7 @@ import java.util.UUID;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lock store in the memory of this process. It is the reference implementation of the lock contract, and is meant for
+ * An in-memory lock store for one process. It is the reference implementation of the lock contract, and is meant for
  * the tests of applications. Clients of one store exclude each other, as the clients of a lock server do. All clients
  * in this JVM that open the same {@code memory:NAME} share a store.
  *
@@ -24,24 +24,25 @@ import org.jspecify.annotations.Nullable;
  *
  * <h2>Time</h2>
  *
- * A store made by {@link #under} uses a clock that the test moves. All work then happens on the threads that move the
- * clock, close a hold or request a lock. So grants, losses, callbacks and the completion of futures come in the same
- * order in each run. Only the pauses before a failed call is repeated have a random length. Use {@code acquireAsync} in
- * such tests, because the blocking methods wait by the JVM's clock.
+ * A store made by {@link #under} uses a manual clock, which the test advances. All work then happens on the threads
+ * that advance the clock, close a hold or request a lock. So grants, losses, callbacks and the completion of futures
+ * come in the same order in each run. Only the backoff before the retry of a failed call is random. Use
+ * {@code acquireAsync} in such tests, because the blocking methods wait by the JVM's clock.
  *
  * <h2>Tokens and eras</h2>
  *
- * A new store numbers its grants from 1, and makes the fencing tokens from these numbers. So after a restart of the
- * process, new tokens are lower than the tokens that fences have stored. A fence refuses writes with a lower token than
- * the last one, so it would refuse the new holders. There are two solutions:
+ * A new store numbers its grants from 1, and derives the fencing tokens from these numbers. So after a restart of the
+ * process, new tokens are lower than the tokens that fences have stored. A fence rejects writes with a lower token than
+ * the last one, so it would reject the new holders. There are two solutions:
  *
  * <ul>
- * <li>Pass a greater era to {@code SqlFence} at each start. The era is a number that a fence compares before the token.
+ * <li>Pass a greater era to {@code SqlFence} at each startup. The era is a number that a fence compares before the
+ *     token.
  * <li>Use a file that counts how often the store was started. Pass the file to {@link #counting}, or name it in the
- * setting {@code era-file} of a {@code memory:} URI. At each start, the number in the file is raised and forced to disk
- * before the first grant. Every token begins with this number, so tokens rise from start to start. The era of the
- * fences must then rise only if you move your locks to this store, or away from it. The file can count two million
- * starts.
+ *     setting {@code era-file} of a {@code memory:} URI. At each startup, the number in the file is incremented and
+ *     forced to disk before the first grant. Every token begins with this number, so tokens increase across restarts.
+ *     The era of the fences must then rise only if you move your locks to this store, or away from it. The file can
+ *     count two million startups.
  * </ul>
  *
  * <p>Thread-safe. There is nothing to close.

@@ -1,4 +1,4 @@
-/** Locks in the memory of one process. */
+/** In-memory locks for one process. */
 @NullMarked
 package io.coordkit.lock.memory;
 
