@@ -9,8 +9,8 @@ import java.lang.annotation.Target;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Provides running servers as parameters of test methods, lifecycle methods and constructors. A parameter can have one
- * of these types:
+ * A JUnit annotation that injects running servers as parameters of test methods, lifecycle methods and constructors. A
+ * parameter can have one of these types:
  *
  * <ul>
  *   <li>{@link RedisServer}, {@link RedisSentinels}, {@link RedisCluster}, {@link EtcdServer}, {@link ZooKeeperServer},

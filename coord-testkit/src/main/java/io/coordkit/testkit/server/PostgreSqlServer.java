@@ -17,14 +17,15 @@ import java.util.Set;
 import java.util.function.BiConsumer;
 
 /**
- * A PostgreSQL server on loopback. Its data is deleted with the server. Its buffers are small, but a commit is on disk
- * before it is acknowledged, as in production. So {@link #kill9()} loses no acknowledged commit. Up to 100 transactions
- * can be prepared at the same time, which XA needs and PostgreSQL does not allow by default.
+ * A PostgreSQL server for tests, on the loopback interface. Its data is deleted with the server. Its buffers are small,
+ * but a commit is on disk before it is acknowledged, as in production. So {@link #kill9()} loses no acknowledged
+ * commit. Up to 100 transactions can be prepared at the same time, which XA needs and PostgreSQL does not allow by
+ * default.
  *
  * <p>If the server runs as a process and not in a container, it needs the programs {@code postgres} and {@code initdb}
  * (package postgresql on Debian).
  *
- * <p>Thread-safe. The server ends in {@link #close()}, or when the JVM exits. If the JVM is killed, the server may
+ * <p>Thread-safe. The server stops in {@link #close()}, or when the JVM exits. If the JVM is killed, the server may
  * continue to run.
  */
 public final class PostgreSqlServer extends SqlServer {
@@ -112,7 +113,7 @@ public final class PostgreSqlServer extends SqlServer {
         }
     }
 
-    /** Whether the server answers a login. While it starts, it refuses all logins. */
+    /** Whether the server answers a login. While it starts, it rejects all logins. */
     @Override
     boolean isReady() {
         try (Socket socket = new Socket()) {

@@ -14,12 +14,12 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A Redis server on loopback. It keeps its data only in memory, so it is empty after a restart. Servers from
- * {@link #startDurable} and similar methods keep their data on disk. The server runs in a container or as a local
- * process. As a process it is Redis 7.0.15, from the embedded-redis artifact. A server with TLS or a faked clock is
- * always a local process.
+ * A Redis server for tests, on the loopback interface. It keeps its data only in memory, so it is empty after a
+ * restart. Servers from {@link #startDurable} and similar methods keep their data on disk. The server runs in a
+ * container or as a local process. As a process it is Redis 7.0.15, from the embedded-redis artifact. A server with TLS
+ * or a faked clock is always a local process.
  *
- * <p>Thread-safe. The server ends in {@link #close()}, or when the JVM exits. If the JVM is killed, the server may
+ * <p>Thread-safe. The server stops in {@link #close()}, or when the JVM exits. If the JVM is killed, the server may
  * continue to run.
  */
 public final class RedisServer extends HostedServer {

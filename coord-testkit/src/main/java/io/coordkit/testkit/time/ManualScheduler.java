@@ -7,10 +7,10 @@ import java.util.PriorityQueue;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A scheduler whose time moves only when a test calls {@link #advance} or {@link #pause}. Tasks run on the thread that
- * calls {@code advance}, in the order of their times.
+ * A test scheduler with virtual time, which advances only when a test calls {@link #advance} or {@link #pause}. Tasks
+ * run on the thread that calls {@code advance}, in the order of their times.
  *
- * <p>Thread-safe, but only one thread at a time should move the time.
+ * <p>Thread-safe, but only one thread at a time should advance the time.
  */
 public final class ManualScheduler implements Scheduler {
     private final PriorityQueue<Task> tasks =
