@@ -8,25 +8,25 @@ import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
 /**
- * How a {@link SnowflakeIds} generator creates and reads ids. All generators of a tag (the name of a sequence of ids)
- * must use the same layout, epoch and window. Never change the layout or the epoch while old ids exist. With another
- * layout or a later epoch, new ids can be equal to old ones. Immutable.
+ * The options of a Snowflake ID generator ({@link SnowflakeIds}). All generators with the same sequence name
+ * ({@code tag}) must use the same layout, epoch and window. Never change the layout or the epoch while old IDs exist.
+ * With another layout or a later epoch, new IDs can collide with old ones. Immutable.
  *
- * @param layout the parts of an id and their numbers of bits; default {@link SnowflakeLayout#DEFAULT}, 41/10/12
- * @param epoch the instant from which ids count their time, in whole units of the layout; default 2024-01-01T00:00:00Z.
+ * @param layout the fields of an ID and their widths in bits; default {@link SnowflakeLayout#DEFAULT}, 41/10/12
+ * @param epoch the instant from which IDs count their time, in whole units of the layout; default 2024-01-01T00:00:00Z.
  *     With this epoch, layout 41/10/12 lasts until September 2093
- * @param patience the maximum wait if the clock stands still or the renewal of the worker number is late; 1 ms to 1 h,
- *     default 1 s. After this time and one time unit of the layout, callers get an exception. If callers queue because
- *     all ids of a time unit are used, each caller's limit is counted only from the time when its id should have been
+ * @param patience the maximum wait if the clock stalls or the renewal of the worker ID is late; 1 ms to 1 h, default
+ *     1 s. After this time and one time unit of the layout, callers get an exception. If callers queue because all IDs
+ *     of a time unit are used, each caller's timeout is counted only from the time when its ID should have been
  *     available
- * @param borrow how far the time in ids may be ahead of the clock when many ids are needed at once; 0 to 1 h, default
- *     0. The time in ids never exceeds the reserved window. Requires a worker store
- * @param window how far ahead the worker store reserves times for a generator; 100 ms to 1 h, default 10 s. The
+ * @param borrow how far the timestamp in IDs may run ahead of the clock in a burst; 0 to 1 h, default 0. The timestamp
+ *     in IDs never exceeds the reserved window. Requires a worker store
+ * @param window how far ahead the worker store reserves timestamps for a generator; 100 ms to 1 h, default 10 s. The
  *     reservation is renewed every quarter of the window, so the store can be down for three quarters of it without an
- *     effect. If a generator dies, its worker number is free again after one window. The first owner of a new worker
- *     number must wait for one window before it can issue ids
- * @param horizon the least time for which the layout must still have ids when a generator starts; default 365 days.
- *     Otherwise the generator refuses to start
+ *     effect. If a generator dies, its worker ID is free again after one window. The first owner of a new worker ID
+ *     must wait for one window before it can issue IDs
+ * @param horizon the minimum time for which the layout must still have IDs when a generator starts; default 365 days.
+ *     Otherwise the generator fails at startup
  */
 public record SnowflakeOptions(
         SnowflakeLayout layout, Instant epoch, Duration patience, Duration borrow, Duration window, Duration horizon) {
@@ -83,15 +83,15 @@ public record SnowflakeOptions(
         return new SnowflakeOptions(layout, epoch, patience, borrow, window, newHorizon);
     }
 
-    /** The time at which the layout's bits for the time are used up. From then on, no ids can be issued. */
+    /** The time at which the layout's bits for the time are used up. From then on, no IDs can be issued. */
     public Instant expiresAt() {
         return timeOf(layout.lastUnit() + 1);
     }
 
     /**
-     * Returns the parts of an id.
+     * Returns the fields of an ID.
      *
-     * @throws IllegalArgumentException if the id does not fit the layout
+     * @throws IllegalArgumentException if the ID does not fit the layout
      */
     public SnowflakeId inspect(long id) {
         if (id < 1 || layout.unitsOfId(id) > layout.lastUnit()) {
@@ -106,10 +106,10 @@ public record SnowflakeOptions(
     }
 
     /**
-     * Returns the range of all ids with a time from {@code from} (inclusive) to {@code to} (exclusive). A query can use
+     * Returns the range of all IDs with a time from {@code from} (inclusive) to {@code to} (exclusive). A query can use
      * it to select rows by time with {@code WHERE id >= ? AND id < ?}, so the table needs no index on a time column.
      *
-     * @throws IllegalArgumentException if no id can have such a time
+     * @throws IllegalArgumentException if no ID can have such a time
      */
     public IdRange rangeOf(Instant from, Instant to) {
         long first = Math.max(1, firstIdAt(from));
@@ -131,8 +131,8 @@ public record SnowflakeOptions(
     }
 
     /**
-     * Converts an instant to the time that ids contain, which is the number of time units since the epoch. Returns -1
-     * for instants before the epoch, and the last unit plus 1 for instants after the last id.
+     * Converts an instant to the time that IDs contain, which is the number of time units since the epoch. Returns -1
+     * for instants before the epoch, and the last unit plus 1 for instants after the last ID.
      */
     long unitsAt(Instant time) {
         if (time.isBefore(epoch)) {
@@ -148,7 +148,7 @@ public record SnowflakeOptions(
         return epoch.plusMillis(layout.unit().toMillis() * units);
     }
 
-    /** Checks that ids can be issued now and will last for the configured {@code horizon}. */
+    /** Checks that IDs can be issued now and will last for the configured {@code horizon}. */
     void requireTime(Instant now) {
         // Unit 0 is not used: worker 0 would issue the id 0 in it.
         if (unitsAt(now) < 1) {

@@ -1,4 +1,4 @@
-/** Ids that are ordered by time. */
+/** Snowflake IDs: distributed IDs that are ordered by time. */
 @NullMarked
 package io.coordkit.id.snowflake;
 
