@@ -9,11 +9,11 @@ import io.coordkit.txn.Codec;
 import java.lang.reflect.Type;
 
 /**
- * Codecs for JSON through Jackson 2. They need {@code com.fasterxml.jackson.core:jackson-databind}, and make the same
+ * JSON codecs that use Jackson 2. They need {@code com.fasterxml.jackson.core:jackson-databind}, and make the same
  * promises as {@link JacksonCodecs}. The types of {@code java.time} also need {@code jackson-datatype-jsr310}.
  *
- * <p>Each method throws an {@code IllegalArgumentException} if the mapper or the type is refused. Jackson examines a
- * subtype only when it first reads one, so a refused subtype causes an {@code IOException} at that time.
+ * <p>Each method throws an {@code IllegalArgumentException} if the mapper or the type is rejected. Jackson examines a
+ * subtype only when it first reads one, so a rejected subtype causes an {@code IOException} at that time.
  */
 public final class Jackson2Codecs {
     private Jackson2Codecs() {}

@@ -10,21 +10,22 @@ import tools.jackson.databind.cfg.EnumFeature;
 import tools.jackson.databind.json.JsonMapper;
 
 /**
- * Codecs for JSON through Jackson 3. They need {@code tools.jackson.core:jackson-databind}, and are thread-safe.
+ * JSON codecs that use Jackson 3. They need {@code tools.jackson.core:jackson-databind}, and are thread-safe.
  *
  * <ul>
- *   <li>Equal values give equal bytes. Properties, maps and sets are sorted, so a {@code LinkedHashMap} or
- *       {@code LinkedHashSet} loses its order. Lists keep theirs. Do not use {@code @JsonIdentityInfo}.
+ *   <li>Serialization is deterministic: equal values give equal bytes. Properties, maps and sets are sorted, so a
+ *       {@code LinkedHashMap} or {@code LinkedHashSet} loses its order. Lists keep theirs. Do not use
+ *       {@code @JsonIdentityInfo}.
  *   <li>Writing a value throws an {@code IllegalArgumentException} if data would be lost, for example a field without a
  *       getter. The message names the class and the property. If the class itself shows that risk, a warning is logged
  *       when the codec is created. See {@code docs/reference/values.md}.
- *   <li>A receiver refuses a new try, action or message if it would have to round a number, such as 19.99 for a
+ *   <li>A receiver rejects a new try, action or message if it would have to round a number, such as 19.99 for a
  *       {@code long}. A direct call of {@link Codec#read} does round, so that stored values stay readable.
  *   <li>Unknown properties are ignored. Missing ones are null, zero or false.
  *   <li>Reading throws an {@code IOException} for malformed JSON, empty input, {@code null}, and text after the value.
  *       Its message does not quote the data.
  *   <li>The name of a class is never read from data. Default typing, {@code Id.CLASS}, {@code Id.MINIMAL_CLASS} and
- *       properties of the type {@code Class} are refused.
+ *       properties of the type {@code Class} are rejected.
  * </ul>
  *
  * <p>The default mapper has the modules that are on the class path. It writes times in ISO 8601, and enums by name. It
@@ -32,11 +33,11 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * <p>The application's own mapper is copied, and stays unchanged. Creating a codec is slow, so keep it in a constant.
  *
- * <p>Each method throws an {@code IllegalArgumentException} if the mapper or the type is refused. Jackson examines a
- * subtype only when it first reads one, so a refused subtype causes an {@code IOException} at that time.
+ * <p>Each method throws an {@code IllegalArgumentException} if the mapper or the type is rejected. Jackson examines a
+ * subtype only when it first reads one, so a rejected subtype causes an {@code IOException} at that time.
  *
  * <p>A field or getter whose {@code @JsonIgnoreProperties} names properties is not checked for lost data. If your own
- * codec wraps one of these codecs, the receiver does not refuse numbers that it must round.
+ * codec wraps one of these codecs, the receiver does not reject numbers that it must round.
  */
 public final class JacksonCodecs {
     private JacksonCodecs() {}

@@ -1,4 +1,4 @@
-/** Requests, results and messages as JSON or protobuf. */
+/** JSON and protobuf codecs for requests, results and messages. */
 @NullMarked
 package io.coordkit.codec;
 
