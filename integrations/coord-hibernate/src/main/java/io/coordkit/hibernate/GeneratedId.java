@@ -11,10 +11,10 @@ import org.hibernate.annotations.AttributeBinderType;
 import org.hibernate.annotations.IdGeneratorType;
 
 /**
- * Gives each new entity an id from Coordkit. Write it beside {@code @Id}, in place of {@code @GeneratedValue}. The id
- * has the type {@code Long} or {@code long}.
+ * A Hibernate ID generator annotation, which assigns each new entity a distributed ID from Coordkit. Put it beside
+ * {@code @Id}, in place of {@code @GeneratedValue}. The ID has the type {@code Long} or {@code long}.
  *
- * <p>The starter for Spring Boot tells Hibernate where the generators are. Other applications use
+ * <p>The Spring Boot starter tells Hibernate where the generators are. Other applications use
  * {@link HibernateIds#settings}.
  */
 @Documented
@@ -24,14 +24,14 @@ import org.hibernate.annotations.IdGeneratorType;
 @Target({ElementType.FIELD, ElementType.METHOD})
 public @interface GeneratedId {
 
-    /** The tag of the ids, for example {@code order}. */
+    /** The sequence name of the IDs, for example {@code order}. */
     String value();
 
     /**
-     * Whether a new entity keeps an id that the application has set. The id 0 counts as not set. By default, such an
-     * entity is refused.
+     * Whether a new entity keeps an ID that the application has set. The ID 0 counts as not set. By default, such an
+     * entity is rejected.
      *
-     * <p>If this is true, the id no longer tells Hibernate whether an entity is new. So {@code merge} inserts an entity
+     * <p>If this is true, the ID no longer tells Hibernate whether an entity is new. So {@code merge} inserts an entity
      * again whose row was deleted.
      */
     boolean keepAssigned() default false;

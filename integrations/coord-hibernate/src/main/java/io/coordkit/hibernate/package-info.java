@@ -1,4 +1,4 @@
-/** Ids for the entities of Hibernate. Begin with {@link io.coordkit.hibernate.GeneratedId}. */
+/** Distributed IDs for Hibernate entities. Begin with {@link io.coordkit.hibernate.GeneratedId}. */
 @NullMarked
 package io.coordkit.hibernate;
 
