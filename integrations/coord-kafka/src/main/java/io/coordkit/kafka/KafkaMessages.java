@@ -11,25 +11,25 @@ import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.Producer;
 
 /**
- * Delivers the messages of an outbox to Kafka, and reads the message id from a Kafka record. A consumer passes this id
- * to its inbox, which recognises duplicates.
+ * The Kafka integration of the outbox, which publishes messages to Kafka, and reads the message ID from a Kafka record.
+ * A consumer passes this ID to its inbox, which deduplicates the messages.
  *
  * <p>A record has the key, the bytes and the headers of its message, unless a {@link MessageToRecord} chooses others.
- * The header {@code coordkit-message-id} has the id, and {@code traceparent} the trace, if there is one. The outbox
- * deletes a message only after the broker's acknowledgement.
- * A topic can get a message twice, also after later messages of its key.
+ * The header {@code coordkit-message-id} has the ID, and {@code traceparent} the trace, if there is one. The outbox
+ * deletes a message only after the broker's acknowledgement. Delivery is at-least-once: a topic can get a message
+ * twice, also after later messages of its key.
  *
  * <p>You can also configure a Kafka destination without this class, by the setting
  * {@code coordkit.outbox.destinations.<name>}. Its value is {@code kafka://host:9092,host2:9092/topic}, or
  * {@code kafka:topic} for Spring Boot's Kafka settings. Either may end with {@code ?config=} and a properties file for
  * the producer. Thread-safe.
  *
- * <p>Records for an offline partition or a missing topic could fill the producer. So after the first timeout, or once
- * 3,000 records wait in the producer, only one record at a time is sent there. The others fail at once, and are
- * repeated later. Messages for healthy partitions can wait until that first timeout if a topic is missing or the buffer
- * is full, and for a few seconds if thousands of keys wait.
+ * <p>Records for an offline partition or a missing topic could fill the producer's buffer. So after the first timeout,
+ * or once 3,000 records wait in the producer, only one record at a time is sent to that partition or topic. The others
+ * fail at once, and are retried later. Messages for healthy partitions can wait until that first timeout if a topic is
+ * missing or the buffer is full, and for a few seconds if thousands of keys wait.
  *
- * <p>If you pass your own producer, a wrong serializer is refused only if the settings that you pass name it, and the
+ * <p>If you pass your own producer, a wrong serializer is rejected only if the settings that you pass name it, and the
  * producer is not wrapped. Otherwise it causes a warning.
  */
 public final class KafkaMessages {
@@ -73,10 +73,10 @@ public final class KafkaMessages {
     }
 
     /**
-     * Returns the id of a record's message, for {@link io.coordkit.outbox.Inbox}. The offset cannot serve as an id,
+     * Returns the ID of a record's message, for {@link io.coordkit.outbox.Inbox}. The offset cannot serve as an ID,
      * because a duplicate has another one.
      *
-     * @throws IllegalArgumentException if the record has no such id
+     * @throws IllegalArgumentException if the record has no such ID
      */
     public static String id(ConsumerRecord<?, ?> record) {
         return KafkaRecords.id(record)
@@ -88,7 +88,7 @@ public final class KafkaMessages {
     }
 
     /**
-     * As {@link #id}, for a topic that also has records of other producers. Such a record gets an id from its topic,
+     * As {@link #id}, for a topic that also has records of other producers. Such a record gets an ID from its topic,
      * partition, offset and timestamp. An inbox then notices if it is read twice, but not if it was sent twice.
      */
     public static String idOrPosition(ConsumerRecord<?, ?> record) {

@@ -1,4 +1,4 @@
-/** Messages from the outbox to Kafka. Begin with {@link io.coordkit.kafka.KafkaMessages}. */
+/** Kafka destinations for the transactional outbox. Begin with {@link io.coordkit.kafka.KafkaMessages}. */
 @NullMarked
 package io.coordkit.kafka;
 
