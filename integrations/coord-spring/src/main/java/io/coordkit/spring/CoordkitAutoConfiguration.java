@@ -38,9 +38,10 @@ import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.util.ClassUtils;
 
 /**
- * Creates Coordkit's beans from the application's properties. Each of these beans is created if it is configured: a
- * {@link LockClient}, an {@link io.coordkit.id.IdGenerator} for each tag, a {@link Tcc} and a {@link TwoPhase}. Each of
- * them sends its events to all {@link CoordObserver} beans.
+ * The Spring Boot auto-configuration that creates Coordkit's beans from the application's properties. Each of these
+ * beans is created if it is configured: a {@link LockClient}, an {@link io.coordkit.id.IdGenerator} for each sequence
+ * name ({@code tag}), a {@link Tcc} and a {@link TwoPhase}. Each of them sends its events to all {@link CoordObserver}
+ * beans.
  */
 @AutoConfiguration
 @EnableConfigurationProperties(CoordkitProperties.class)
@@ -51,7 +52,7 @@ public class CoordkitAutoConfiguration {
     static final String ALL_PARTS = "coordkitAllParts";
     private static final String LOCKS = "coordkitLocks";
 
-    /** Is created at the start. With lazy initialization, locks and ids are created by their first caller. */
+    /** Is created at startup. With lazy initialization, locks and IDs are created by their first caller. */
     @Bean
     @Lazy(false)
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
@@ -131,7 +132,7 @@ public class CoordkitAutoConfiguration {
         return new SwitchedOffLocks();
     }
 
-    /** All parts in one object, for {@link Coordkit#awaitIdle} in tests. It opens and closes nothing. */
+    /** All components in one object, for {@link Coordkit#awaitIdle} in tests. It opens and closes nothing. */
     @Bean(ALL_PARTS)
     @Lazy
     @ConditionalOnCoordkit

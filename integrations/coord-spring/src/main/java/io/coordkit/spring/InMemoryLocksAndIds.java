@@ -9,13 +9,14 @@ import java.lang.annotation.Target;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 
 /**
- * Gives a test class locks and ids that need no server, whatever stores the properties name. It works with
- * {@code @SpringBootTest}, and with slices such as {@code @DataJpaTest}. The tests need the module {@code coord-memory}.
+ * A test annotation that provides in-memory locks and IDs, which need no server, whatever stores the properties name.
+ * It works with {@code @SpringBootTest}, and with slices such as {@code @DataJpaTest}. The tests need the module
+ * {@code coord-memory}.
  *
- * <p>Each application context has its own locks, and {@link Locked} methods use them. There is a generator for each tag
- * that has properties. Whatever type is configured, its ids count up from a number of 16 digits. Lock clients and
- * generators that the application defines as its own beans are not replaced. Never use this annotation in production,
- * because other processes see neither the locks nor the ids.
+ * <p>Each application context has its own locks, and {@link Locked} methods use them. There is a generator for each
+ * sequence name ({@code tag}) that has properties. Whatever type is configured, its IDs count up from a 16-digit
+ * number. Lock clients and generators that the application defines as its own beans are not replaced. Never use this
+ * annotation in production, because other processes see neither the locks nor the IDs.
  */
 @Target(ElementType.TYPE)
 @Retention(RetentionPolicy.RUNTIME)

@@ -7,7 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs a method while its caller holds a distributed lock.
+ * A Spring annotation that runs a method under a distributed lock.
  *
  * <pre>
  * {@literal @}Locked("sku:#{#sku}")
@@ -40,15 +40,16 @@ import java.lang.annotation.Target;
  *
  * <p>If a method has a parameter of type {@link io.coordkit.lock.Hold}, callers pass {@code null}, and the method gets
  * the hold of the lock, for example for its fencing token. A thread that already holds the lock through this annotation
- * enters it again.
+ * re-enters it.
  *
- * <p>The lock is only acquired for calls through Spring, as with {@code @Transactional}. A call on {@code this} does
- * not go through Spring. Private, final and static methods cannot be locked, nor can the methods that initialize or
- * destroy a bean. The application does not start if one of them has this annotation. A lazy bean fails when it is
- * created.
+ * <p>The lock is only acquired for calls through the Spring proxy, as with {@code @Transactional}. Self-invocation (a
+ * call on {@code this}) bypasses the proxy. Private, final and static methods cannot be locked, nor can the methods
+ * that initialize or destroy a bean. The application fails at startup if one of them has this annotation. A lazy bean
+ * fails when it is created.
  *
- * <p>This annotation can be put on your own annotations for methods, which may use {@code @AliasFor}. Its texts may
- * contain properties of the application, as in <code>${report.time}</code>. A method can have only one such annotation.
+ * <p>This annotation can be a meta-annotation on your own method annotations, which may use {@code @AliasFor}. Its
+ * string attributes may contain property placeholders, as in <code>${report.time}</code>. A method can have only one
+ * such annotation.
  *
  * <h2>Asynchronous methods</h2>
  *
@@ -60,10 +61,10 @@ import java.lang.annotation.Target;
  *       method must be part of the same subscription. With a coroutine, it must be a {@code suspend} function that the
  *       coroutine calls. A method that re-enters the lock starts on its caller's thread.
  *   <li>Access checks on the method run before the thread changes. For futures, beans of type {@code TaskDecorator}
- *       carry values to the method. For example, {@code DelegatingSecurityContextRunnable::new} carries the security
- *       context. The contexts of Reactor and of a coroutine reach the method unchanged.
+ *       propagate context to the method. For example, {@code DelegatingSecurityContextRunnable::new} propagates the
+ *       security context. The contexts of Reactor and of a coroutine reach the method unchanged.
  *   <li>With {@code @Async}, the executor's thread waits for the lock and runs the method. The lock is held until the
- *       returned future has ended. Only such a method may return a plain {@code Future}.
+ *       returned future has completed. Only such a method may return a plain {@code Future}.
  *   <li>A {@code suspend} function starts on the dispatcher of its caller. If it can be skipped, it must return
  *       {@code Unit}, {@code Boolean} or a nullable type.
  * </ul>

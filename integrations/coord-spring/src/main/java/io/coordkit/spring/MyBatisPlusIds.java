@@ -10,8 +10,8 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives ids from Coordkit to the entities of MyBatis-Plus that have the id type {@code ASSIGN_ID}. Define it as a bean.
- * MyBatis-Plus then uses it for all entities, and for {@code IdWorker}.
+ * An ID generator for MyBatis-Plus, which assigns distributed IDs from Coordkit to entities that have the ID type
+ * {@code ASSIGN_ID}. Define it as a bean. MyBatis-Plus then uses it for all entities, and for {@code IdWorker}.
  *
  * <p>It never closes the generators. Immutable and thread-safe.
  */
@@ -43,10 +43,10 @@ public final class MyBatisPlusIds implements IdentifierGenerator {
     }
 
     /**
-     * Returns the next id for an entity.
+     * Returns the next ID for an entity.
      *
      * @param entity null if the call comes from MyBatis-Plus's {@code IdWorker}
-     * @throws ConfigurationException if the entity's id is an {@code Integer}, and the new id does not fit.
+     * @throws ConfigurationException if the entity's ID is an {@code Integer}, and the new ID does not fit.
      *     MyBatis-Plus would cut off its upper 32 bits
      */
     @Override

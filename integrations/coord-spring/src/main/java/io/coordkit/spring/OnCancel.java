@@ -8,8 +8,8 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Marks the method of a {@link Participant} that gives a reservation back. It runs only after the try has succeeded,
- * and is repeated until it succeeds. Its parameters are those of {@link OnConfirm}. It returns nothing.
+ * Marks the cancel method of a TCC {@link Participant}, which releases a reservation. It runs only after the try has
+ * succeeded, and is retried until it succeeds. Its parameters are those of {@link OnConfirm}. It returns nothing.
  */
 @Documented
 @Target(ElementType.METHOD)

@@ -8,9 +8,9 @@ import java.lang.annotation.Target;
 import org.springframework.aot.hint.annotation.Reflective;
 
 /**
- * Marks the method of a {@link Participant} that confirms a reservation. It runs only after the try has succeeded, and
- * is repeated until it succeeds. Its first parameter is the request. Two more are optional: the result of the try, and
- * either a {@link io.coordkit.txn.spi.BranchCall} or a {@code StepContext}. It returns nothing.
+ * Marks the confirm method of a TCC {@link Participant}, which makes a reservation final. It runs only after the try
+ * has succeeded, and is retried until it succeeds. Its first parameter is the request. Two more are optional: the
+ * result of the try, and either a {@link io.coordkit.txn.spi.BranchCall} or a {@code StepContext}. It returns nothing.
  */
 @Documented
 @Target(ElementType.METHOD)

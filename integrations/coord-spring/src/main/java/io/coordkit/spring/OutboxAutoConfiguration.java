@@ -18,7 +18,10 @@ import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
-/** Creates the {@link Outbox} if it has properties, and delivers to the beans of type {@link Destination}. */
+/**
+ * The Spring Boot auto-configuration of the transactional outbox. It creates the {@link Outbox} if the outbox has
+ * properties, and delivers to the beans of type {@link Destination}.
+ */
 @AutoConfiguration(after = CoordkitAutoConfiguration.class)
 @ConditionalOnCoordkit
 public final class OutboxAutoConfiguration {

@@ -8,16 +8,16 @@ import java.lang.annotation.Target;
 import org.springframework.stereotype.Component;
 
 /**
- * Makes a class a bean, and a participant of Try-Confirm-Cancel transactions. The class has three steps: one method
- * each with {@link OnTry}, {@link OnConfirm} and {@link OnCancel}. A method with {@link OnConfirmList} is
+ * Marks a class as a Spring bean and a participant in TCC (Try-Confirm-Cancel) transactions. The class has three steps:
+ * one method each with {@link OnTry}, {@link OnConfirm} and {@link OnCancel}. A method with {@link OnConfirmList} is
  * optional. The steps must be thread-safe.
  *
  * <p><b>Promised:</b> each step runs on a thread of the participant, in a new transaction of the application's
  * transaction manager. That transaction also records the call in Coordkit's guard table. So the step's writes to that
- * database take effect once or not at all, however often its call arrives. After a deadlock or an optimistic locking
- * failure, the whole step runs again.
+ * database are idempotent: they take effect at most once. After a deadlock or an optimistic locking failure, the whole
+ * step is retried.
  *
- * <p><b>Not promised:</b> writes on other threads or to other databases may be repeated. See
+ * <p><b>Not promised:</b> writes on other threads or to other databases may be duplicated. See
  * {@code docs/guides/spring-participants.md}, and the rules in {@code docs/reference/your-code.md}.
  */
 @Documented

@@ -15,8 +15,8 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.core.env.Environment;
 
 /**
- * Starts a participant for each bean that has the annotation {@link Participant} or the type
- * {@link io.coordkit.txn.ParticipantSteps}.
+ * The Spring Boot auto-configuration that starts a participant for each bean that has the annotation
+ * {@link Participant} or the type {@link io.coordkit.txn.ParticipantSteps}.
  */
 @AutoConfiguration(after = CoordkitAutoConfiguration.class)
 @ConditionalOnClass(name = "io.coordkit.txn.tcc.GuardedParticipant")

@@ -5,8 +5,8 @@ import io.coordkit.txn.spi.BranchEndpoint;
 import org.springframework.core.ParameterizedTypeReference;
 
 /**
- * A bean that creates the {@link ParticipantType} which you need to call a {@link Participant}. The participant may be
- * in this application or in another one. The bean chooses the same codecs as the participant: {@code String} is text,
+ * A factory for the {@link ParticipantType} that you need to call a {@link Participant}. The participant may be in this
+ * application or in another one. This Spring bean chooses the same codecs as the participant: {@code String} is text,
  * {@code byte[]} stays as it is, a protobuf message is protobuf, and every other type is JSON. Applications do not
  * implement this interface. Thread-safe.
  */

@@ -15,7 +15,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandi
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** Creates the {@link Sagas} if they have properties, and registers the beans of type {@link Saga}. */
+/**
+ * The Spring Boot auto-configuration of sagas. It creates the {@link Sagas} if they have properties, and registers the
+ * beans of type {@link Saga}.
+ */
 @AutoConfiguration(after = CoordkitAutoConfiguration.class)
 @ConditionalOnCoordkit
 public final class SagaAutoConfiguration {

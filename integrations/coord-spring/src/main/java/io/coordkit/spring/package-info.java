@@ -1,4 +1,7 @@
-/** What the starters for Spring Boot share. Applications use the annotation {@link io.coordkit.spring.Locked}. */
+/**
+ * The Spring integration that the Spring Boot starters share. Applications use the annotation
+ * {@link io.coordkit.spring.Locked}.
+ */
 @NullMarked
 package io.coordkit.spring;
 
