@@ -16,16 +16,17 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Protects data in etcd against writes by a process that has lost its lock and does not know it yet. Each hold of a
- * lock has a fencing token, and later holders have greater tokens. The fence remembers the greatest token that was used
- * for a key, and refuses holds with smaller ones. The lock can come from any backend, including another etcd.
+ * A fencing token check that protects data in etcd against writes by a process that has lost its lock and does not know
+ * it yet. Each hold of a lock has a fencing token, and later holders have greater tokens. The fence remembers the
+ * greatest token that was used for a key, and rejects holds with smaller ones. The lock can come from any backend,
+ * including another etcd.
  *
  * <p>The fence of a key is stored in a second key, {@code ck/fence/} followed by the name of the first.
  *
- * <p>The era is a number in your configuration. Raise it when the store of the locks is replaced, restored from a
- * backup or rebuilt. Tokens may then start lower, and the higher era makes fences accept them. If locks and data are in
- * the same etcd, a restore from a backup also resets the fences. Raise the era even then, because holders from before
- * the restore can have greater tokens than new holders.
+ * <p>The era is a number in your configuration. Raise it when the lock store is replaced, restored from a backup or
+ * rebuilt. Tokens may then start lower, and the higher era makes fences accept them. If locks and data are in the same
+ * etcd, a restore from a backup also resets the fences. Raise the era even then, because holders from before the
+ * restore can have greater tokens than new holders.
  *
  * <p>The methods do not block. Immutable and thread-safe. Martin Kleppmann's article "How to do distributed locking"
  * (2016) describes fencing.
@@ -51,7 +52,7 @@ public final class EtcdFence {
     }
 
     /**
-     * Checks the token of a hold and stores it in the key's fence. From then on, the fence refuses older holders. Call
+     * Checks the token of a hold and stores it in the key's fence. From then on, the fence rejects older holders. Call
      * this method before the first read that a write depends on.
      *
      * @param key the guarded key

@@ -1,4 +1,4 @@
-/** Locks and fences on etcd. */
+/** Distributed locks and fencing token checks on etcd. */
 @NullMarked
 package io.coordkit.lock.etcd;
 
