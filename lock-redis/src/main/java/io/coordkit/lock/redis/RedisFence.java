@@ -16,20 +16,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Protects data in Redis against writes by a process that has lost its lock and does not know it yet. Each hold of a
- * lock has a fencing token, and later holders have greater tokens. The fence remembers the greatest token that was used
- * for a key, and refuses holds with smaller ones. The lock can come from any backend, including another Redis.
+ * A fencing token check that protects data in Redis against writes by a process that has lost its lock and does not
+ * know it yet. Each hold of a lock has a fencing token, and later holders have greater tokens. The fence remembers the
+ * greatest token that was used for a key, and rejects holds with smaller ones. The lock can come from any backend,
+ * including another Redis.
  *
  * <p>The fence of a key is stored in a second key, {@code ckf:{key}}, in the same cluster slot. If Redis loses or
- * restores data, this affects both keys. Only eviction could remove the fence and keep the data. So this class refuses
+ * restores data, this affects both keys. Only eviction could remove the fence and keep the data. So this class rejects
  * a Redis that may evict any key: one with a {@code maxmemory} and a {@code maxmemory-policy} that begins with
  * {@code allkeys}.
  *
- * <p>The era is a number in your configuration. Raise it when the store of the locks is replaced, restored from a
- * backup or rebuilt. Tokens may then start lower, and the higher era makes fences accept them.
+ * <p>The era is a number in your configuration. Raise it when the lock store is replaced, restored from a backup or
+ * rebuilt. Tokens may then start lower, and the higher era makes fences accept them.
  *
- * <p>Create one fence and reuse it, because each new fence checks the server again. Thread-safe. The method is
- * described in Martin Kleppmann's article "How to do distributed locking" (2016).
+ * <p>Create one fence and reuse it, because each new fence checks the server again. Thread-safe. Fencing is described
+ * in Martin Kleppmann's article "How to do distributed locking" (2016).
  */
 public final class RedisFence {
     private static final Logger log = LoggerFactory.getLogger(RedisFence.class);
@@ -85,7 +86,7 @@ public final class RedisFence {
     }
 
     /**
-     * Checks the token of a hold and stores it in the key's fence. From then on, the fence refuses older holders. Call
+     * Checks the token of a hold and stores it in the key's fence. From then on, the fence rejects older holders. Call
      * this method before the first read that a write depends on.
      *
      * @param key the guarded key

@@ -1,4 +1,4 @@
-/** Locks and fences on Redis. */
+/** Distributed locks and fencing token checks on Redis. */
 @NullMarked
 package io.coordkit.lock.redis;
 
