@@ -9,28 +9,28 @@ import javax.sql.XADataSource;
 import org.jdbi.v3.core.Jdbi;
 
 /**
- * A database for two-phase commits: PostgreSQL 13 or later, MySQL 8 or later, MariaDB 10.11 or later, or embedded H2. On
- * MySQL, the account needs the right {@code XA_RECOVER_ADMIN} to list prepared branches. On PostgreSQL, the server
- * needs the setting {@code max_prepared_transactions}, and all processes must use the same account. The coordinators
- * and participants that use this database open the connections. Immutable.
+ * A database that takes part in two-phase commit (2PC, XA): PostgreSQL 13 or later, MySQL 8 or later, MariaDB 10.11 or
+ * later, or embedded H2. On MySQL, the account needs the privilege {@code XA_RECOVER_ADMIN} to list prepared branches.
+ * On PostgreSQL, the server needs the setting {@code max_prepared_transactions}, and all processes must use the same
+ * account. The coordinators and participants that use this database open the connections. Immutable.
  *
- * <p>Connections may come without auto-commit. These options of MySQL Connector/J make no difference:
+ * <p>Connections may have auto-commit off. These options of MySQL Connector/J make no difference:
  * {@code useAffectedRows}, {@code useLocalSessionState}, {@code useLocalTransactionState},
  * {@code rewriteBatchedStatements}, {@code allowMultiQueries}, {@code useServerPrepStmts}, {@code cachePrepStmts} and
  * {@code pinGlobalTxToPhysicalConnection}.
  *
- * @param name the name of this database. It must be the same at every start, because the transaction log and the
+ * @param name the name of this database. It must be the same at every startup, because the transaction log and the
  *     database store it
  * @param source opens connections
  * @param maxConnections the maximum number of transactions that one coordinator runs in this database at the same time,
  *     1 to 1,000; others wait
  * @param patience the maximum wait for a free connection, 1 ms to 1 hour
  * @param idleTimeout the longest time without a statement, 1 s to 8 hours. After that, the server closes the
- *     connection, which frees the locks of a branch that is not prepared. Not used for H2
+ *     connection, which releases the locks of a branch that is not prepared. Not used for H2
  * @param answerTimeout the maximum wait for an answer of the server, 1 s to 8 hours. This includes answers to
  *     statements of the transaction's body. After that, the connection is closed. A timeout that the source sets itself
- *     has priority. For servers, set {@code connectTimeout} and {@code socketTimeout} in the URL. Otherwise the driver
- *     waits without limit when it opens a connection. On H2, this timeout does not apply to the body's statements
+ *     takes precedence. For servers, set {@code connectTimeout} and {@code socketTimeout} in the URL. Otherwise the
+ *     driver waits indefinitely when it opens a connection. On H2, this timeout does not apply to the body's statements
  */
 public record XaDatabase(
         String name,

@@ -54,25 +54,26 @@ import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A participant in two-phase and three-phase commits, which has a database of its own. It is usually a separate service
- * that coordinators call by gRPC. Its part of a transaction is called a branch. The participant does the work of a
- * branch when it is asked to prepare. The operations try, confirm and cancel mean prepare, commit and rollback here.
+ * A participant in two-phase commit (2PC, XA) and three-phase commit (3PC), with a database of its own. It is usually a
+ * separate service that coordinators call by gRPC. Its part of a transaction is called a branch. The participant does
+ * the work of a branch when it is asked to prepare. The operations try, confirm and cancel mean prepare, commit and
+ * rollback here.
  *
  * <p><b>Promised:</b> if a transaction commits, the work of its branch takes effect exactly once. Otherwise the work
- * has no effect. This also holds after crashes of this process and of the database. Repeated calls get the same answer,
- * but a prepare with another payload is refused. Each prepared branch asks its transaction log for the outcome until it
- * gets one. In a two-phase commit, a prepared branch never ends without a decision. If somebody ends a branch by hand
- * against the decision, the participant tells the coordinator (a heuristic outcome). It can detect this until the
- * {@link Builder#retention} is over.
+ * has no effect. This also holds after crashes of this process and of the database. Duplicate calls get the same
+ * answer, but a prepare with another payload is refused. Each prepared branch sends outcome queries to its transaction
+ * log until it learns the outcome. In a two-phase commit, a prepared branch never ends without a decision. If somebody
+ * commits or rolls back a branch manually against the decision, the participant tells the coordinator (a heuristic
+ * outcome). It can detect this until the {@link Builder#retention} period has expired.
  *
  * <p>Work that is still running at the transaction's deadline is rolled back. But each branch has at least 5 s for its
  * work.
  *
  * <p><b>Limits:</b> while the log cannot be reached, a prepared branch of a two-phase commit cannot end, and keeps its
- * row locks. If a prepare arrives after the rollback of the same branch, it is usually refused. But a process remembers
- * only the latest 10,000 rollbacks since its start. If it does not know of the rollback, the work is done, and rolled
- * back as soon as the log has answered. In a three-phase commit ({@link Builder#endsAlone}), a branch may commit or
- * roll back by itself, against the decision.
+ * row locks. A prepare that arrives after the rollback of the same branch (suspension) is usually refused. But a
+ * process remembers only the latest 10,000 rollbacks since startup. If the process does not know of the rollback, it
+ * runs the work, and rolls it back as soon as the log has answered. In a three-phase commit
+ * ({@link Builder#endsAlone}), a branch may commit or roll back by itself, against the decision.
  *
  * <p>Thread-safe.
  *
@@ -80,8 +81,8 @@ import org.jspecify.annotations.Nullable;
  */
 public final class XaParticipant<P> implements BranchEndpoint, WorkGate.Owner {
     /**
-     * The user that {@code ResourceName} stores for all participants. For coordinators, it stores the random id of
-     * their log instead. Such an id contains no spaces, so it is never equal to this text.
+     * The user that {@code ResourceName} stores for all participants. For coordinators, it stores the random ID of
+     * their log instead. Such an ID contains no spaces, so it is never equal to this text.
      */
     static final String USER = "its participants";
 
@@ -238,15 +239,18 @@ public final class XaParticipant<P> implements BranchEndpoint, WorkGate.Owner {
         return threePhase == null ? List.of() : threePhase.alone(limit);
     }
 
-    /** Internal: lets a framework end the calls of all its parts together. Applications should not call this method. */
+    /**
+     * Internal: lets a framework end the calls of all its components together. Applications should not call this
+     * method.
+     */
     @Override
     public WorkGate gate() {
         return entry.gate();
     }
 
     /**
-     * Accepts no more work, and waits up to 5 s for the running and waiting work. Work that takes longer is rolled back.
-     * Prepared branches stay prepared for the next start. Idempotent.
+     * Accepts no more work, and waits up to 5 s for the running and waiting work. Work that takes longer is rolled
+     * back. Prepared branches stay prepared for the next startup. Idempotent.
      */
     @Override
     public void close() {
@@ -296,8 +300,8 @@ public final class XaParticipant<P> implements BranchEndpoint, WorkGate.Owner {
          * Adds a transaction log that the participant can ask for outcomes. The participant refuses transactions of
          * other logs.
          *
-         * @param home the log's name, the same as in its coordinators' {@code home(...)}
-         * @param inquiries sends the questions to the log; the caller closes it
+         * @param home the log name, the same as in its coordinators' {@code home(...)}
+         * @param inquiries sends the outcome queries to the log; the caller closes it
          */
         public Builder<P> asks(String home, InquiryEndpoint inquiries) {
             if (homes.putIfAbsent(TxnNames.home(home), inquiries) != null) {
@@ -342,7 +346,7 @@ public final class XaParticipant<P> implements BranchEndpoint, WorkGate.Owner {
          * Declares that the participant's work only reads. A branch then ends with its vote. It keeps no locks until
          * the decision, and nothing about it is stored.
          *
-         * <p>Writes are refused. PostgreSQL, MySQL and MariaDB refuse them by an exception, and the work is tried again
+         * <p>Writes are rejected. PostgreSQL, MySQL and MariaDB reject them with an exception, and the work is retried
          * until the transaction's deadline. On H2, the participant itself refuses a branch that has written or locked
          * rows.
          *
@@ -354,8 +358,8 @@ public final class XaParticipant<P> implements BranchEndpoint, WorkGate.Owner {
         }
 
         /**
-         * Sets how long committed branches are remembered, so that late repeated calls are recognised. This time must
-         * be longer than the retention of every coordinator.
+         * Sets how long committed branches are remembered, so that late duplicates are recognised. This time must be
+         * longer than the retention of every coordinator.
          *
          * @param newRetention 1 minute or longer
          */
@@ -385,12 +389,12 @@ public final class XaParticipant<P> implements BranchEndpoint, WorkGate.Owner {
          * {@link XaStep#hold}, and is rolled back if one is known to be lost at its end. Commit and rollback run
          * without locks.
          *
-         * <p>If a lock stays busy, the branch is refused with the business code {@code busy}. If the store of the locks
-         * does not answer, the call fails, and the coordinator repeats it.
+         * <p>If a lock stays busy, the branch is refused with the business code {@code busy}. If the lock store does
+         * not answer, the call fails, and the coordinator retries it.
          *
-         * <p>The answer to a successful prepare may be lost. The repeated call then needs the locks again, and is
-         * refused if they stay busy. The prepared branch is then rolled back. A repeat needs no locks while the first
-         * call is still running.
+         * <p>The answer to a successful prepare may be lost. The retry then needs the locks again, and is refused if
+         * they stay busy. The prepared branch is then rolled back. A duplicate needs no locks while the first call is
+         * still running.
          *
          * @param client the caller closes it, after the participant
          * @param wait how long a branch waits for all its locks; zero to 366 days
@@ -404,8 +408,8 @@ public final class XaParticipant<P> implements BranchEndpoint, WorkGate.Owner {
 
         /**
          * Sets a hook that runs around the work of each branch, for example to set the tenant. This participant uses
-         * only the hook that you pass here, and not the hook of a kit or a Spring bean. It has its own pool of
-         * connections, so the hook cannot choose or prepare the connection.
+         * only the hook that you pass here, and not the hook of a {@code Coordkit} instance or a Spring bean. It has
+         * its own pool of connections, so the hook cannot choose or prepare the connection.
          */
         public Builder<P> hook(StepHook newHook) {
             hook = HookRunner.of(newHook);

@@ -1,4 +1,4 @@
-/** Two-phase commit over XA databases and remote participants. */
+/** Two-phase commit (2PC) over XA databases and remote participants. */
 @NullMarked
 package io.coordkit.txn.twophase;
 
