@@ -4,17 +4,17 @@ import io.coordkit.ServiceAccess;
 import io.coordkit.internal.SharedSecrets;
 
 /**
- * Tells who may call the gRPC services of this module: only clients with a shared secret, or every client that reaches
- * the server.
+ * The access control of this module's gRPC services: it admits only clients with a shared secret, or every client that
+ * reaches the server.
  *
  * <p>Clients send the secret in the metadata {@code authorization}, as a bearer token (RFC 6750, section 2.1). Unless
- * the channel is encrypted, anyone who listens on the network can read the secret.
+ * the channel is encrypted, anyone who eavesdrops on the network can read the secret.
  *
  * <p>A call without the secret, or with a wrong one, gets the status UNAUTHENTICATED and has no effect. Coordinators
- * and participants do not treat that status as a refusal. They repeat the call, so nothing is lost while the two sides
+ * and participants do not treat that status as a refusal. They retry the call, so nothing is lost while the two sides
  * have different secrets.
  *
- * <p>To change a secret, first let the servers accept the new one too ({@link #orSecret}). Then give the new secret to
+ * <p>To rotate a secret, first let the servers accept the new one too ({@link #orSecret}). Then give the new secret to
  * the clients. Then remove the old one from the servers. Immutable.
  */
 public final class Access extends ServiceAccess {

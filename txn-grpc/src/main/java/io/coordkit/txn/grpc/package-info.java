@@ -1,4 +1,4 @@
-/** Participants and destinations in other services, over gRPC. */
+/** The gRPC transport for remote participants and destinations. */
 @NullMarked
 package io.coordkit.txn.grpc;
 
