@@ -4,14 +4,15 @@ import io.coordkit.ServiceAccess;
 import io.coordkit.internal.SharedSecrets;
 
 /**
- * Tells who may call a {@link TxnHandler}: only clients with a shared secret, or every client that reaches the server.
+ * The access control of a {@link TxnHandler}: it admits only clients with a shared secret, or every client that reaches
+ * the server.
  *
- * <p>Clients send the secret in the header {@code Authorization}, as a bearer token. Without TLS, anyone who listens on
- * the network can read it. A call without the secret gets the status 401 and has no effect. The caller does not treat
- * this status as a refusal by the participant. It repeats the call, so nothing is lost while the two sides have
- * different secrets.
+ * <p>Clients send the secret in the header {@code Authorization}, as a bearer token. Without TLS, anyone who eavesdrops
+ * on the network can read the secret. A call without the secret gets the status 401 and has no effect. The caller does
+ * not treat this status as a refusal by the participant. It retries the call, so nothing is lost while the two sides
+ * have different secrets.
  *
- * <p>To change a secret, first let the servers accept the new one too ({@link #orSecret}). Then give the new secret to
+ * <p>To rotate a secret, first let the servers accept the new one too ({@link #orSecret}). Then give the new secret to
  * the clients. Then remove the old one from the servers. Immutable.
  */
 public final class HttpAccess extends ServiceAccess {

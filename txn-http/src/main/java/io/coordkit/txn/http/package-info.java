@@ -1,6 +1,7 @@
 /**
- * Calls to participants and inquiries over HTTP. {@link io.coordkit.txn.http.TxnHandler} is the server side, and
- * {@link io.coordkit.txn.http.HttpEndpoints} the client side. {@code docs/reference/http-protocol.md} describes the protocol.
+ * The HTTP transport for calls to participants and for outcome queries. {@link io.coordkit.txn.http.TxnHandler} is the
+ * server side, and {@link io.coordkit.txn.http.HttpEndpoints} the client side. {@code docs/reference/http-protocol.md}
+ * describes the protocol.
  */
 @NullMarked
 package io.coordkit.txn.http;
