@@ -23,24 +23,26 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A participant of sagas, with a guard that recognises repeated and late calls. The guard uses the table
- * {@code coordkit_saga_guard} in the participant's own PostgreSQL, MySQL, MariaDB or H2 database. The table is created if
- * it does not exist. It is written in the same local transaction as the data of the business logic.
+ * An idempotent saga participant, which recognises duplicate and late calls. It uses the guard table
+ * {@code coordkit_saga_guard} in the participant's own PostgreSQL, MySQL, MariaDB or H2 database. The table is created
+ * if it does not exist. It is written in the same local transaction as the business data.
  *
  * <p><b>Promised:</b> the action and the compensation of a step each take effect at most once, however often and in
  * whatever order their calls arrive.
  *
  * <ul>
- *   <li>A repeated action gets the first result or the first refusal. A refusal rolls back what the action has written.
- *   <li>The compensation runs only if the action has taken effect. An action that comes after it is refused.
- *   <li>The guard's rows stay as long as their saga is open, and then for the
+ *   <li>A duplicate action gets the first result or the first refusal. A refusal rolls back what the action has
+ *       written.
+ *   <li>The compensation runs only if the action has taken effect; otherwise it is an empty rollback. An action that
+ *       arrives after its compensation (suspension) is refused.
+ *   <li>The guard rows stay as long as their saga is open, and then for the
  *       {@linkplain GuardedSagaParticipantBuilder#retention retention}.
- *   <li>If the database rolls a call back after a deadlock or a lock timeout, the participant repeats the call for up to
- *       10 s.
+ *   <li>If the database rolls a call back after a deadlock or a lock timeout, the participant retries the call for up
+ *       to 10 s.
  * </ul>
  *
- * <p><b>Not promised:</b> effects outside the local transaction can happen several times. Other transactions see the
- * action's writes before the saga has ended.
+ * <p><b>Not promised:</b> side effects outside the local transaction can happen several times. There is no isolation:
+ * other transactions see the action's writes before the saga has ended.
  *
  * <p>Business logic runs on the participant's own daemon threads, which exist only while there is work. Thread-safe.
  */
@@ -77,7 +79,7 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
          * Does the work. The result is stored in the same local transaction.
          *
          * @return the result, at most 1 MiB when written; null only if the participant's type has no result
-         * @throws RefusedException if the business refuses. After any other exception, the saga repeats the call
+         * @throws RefusedException if the business refuses. After any other exception, the saga retries the call
          */
         @Nullable
         R run(ParticipantContext step, Q request) throws SQLException;
@@ -87,7 +89,7 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
     @FunctionalInterface
     public interface Compensation<Q, R> {
         /**
-         * Undoes the work. It cannot refuse: after any exception, the saga repeats the call.
+         * Undoes the work. It cannot refuse: after any exception, the saga retries the call.
          *
          * @param request what the action got
          * @param result what the action returned; null if the participant's type had no result
@@ -166,15 +168,18 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
         return false;
     }
 
-    /** Internal: lets a framework end the calls of all its parts together. Applications should not call this method. */
+    /**
+     * Internal: lets a framework end the calls of all its components together. Applications should not call this
+     * method.
+     */
     @Override
     public WorkGate gate() {
         return entry.gate();
     }
 
     /**
-     * Accepts no more calls, and waits up to 5 s for the running and waiting ones. A call that takes longer is rolled back,
-     * and its caller repeats it. Idempotent.
+     * Accepts no more calls, and waits up to 5 s for the running and waiting ones. A call that takes longer is rolled
+     * back, and its caller retries it. Idempotent.
      */
     @Override
     public void close() {

@@ -1,4 +1,4 @@
-/** Runs sagas, and guards their steps in other services. */
+/** The saga orchestrator, and idempotent saga participants for other services. */
 @NullMarked
 package io.coordkit.txn.saga;
 
