@@ -12,8 +12,8 @@ import org.jdbi.v3.core.Jdbi;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The reservations that {@link TccListSteps#onConfirmList} confirms together, and their local transaction. Use it only on
- * that method's thread, and not after the method has returned.
+ * A batch of reservations that {@link TccListSteps#onConfirmList} confirms together, and their local transaction. Use
+ * it only on that method's thread, and not after the method has returned.
  *
  * @param <Q> the type of the request
  * @param <R> the type of the try's result; {@code Void} if there is none
@@ -32,7 +32,10 @@ public final class ConfirmList<Q, R> {
         return new ConfirmList<>(null, items);
     }
 
-    /** Returns a list for a test. The test commits or rolls back, and closes the connection. Nothing is refused on it. */
+    /**
+     * Returns a list for a test. The test commits or rolls back, and closes the connection. The list rejects no call on
+     * the connection.
+     */
     public static <Q, R> ConfirmList<Q, R> of(Connection connection, List<Item<Q, R>> items) {
         return new ConfirmList<>(Jdbi.open(connection), items);
     }
@@ -47,7 +50,7 @@ public final class ConfirmList<Q, R> {
         return items.stream().map(Item::request).toList();
     }
 
-    /** Jdbi's handle on the local transaction. It refuses to commit or roll back. */
+    /** Jdbi's handle on the local transaction. It rejects commit and rollback. */
     public Handle handle() {
         if (handle == null) {
             throw new IllegalStateException("This list has no connection. Pass one to ConfirmList.of");
@@ -55,7 +58,7 @@ public final class ConfirmList<Q, R> {
         return handle;
     }
 
-    /** The connection of the local transaction. It refuses to commit or roll back. */
+    /** The connection of the local transaction. It rejects commit and rollback. */
     public Connection connection() {
         return handle().getConnection();
     }
@@ -85,12 +88,12 @@ public final class ConfirmList<Q, R> {
                     result);
         }
 
-        /** The transaction's global id. */
+        /** The transaction ID. */
         public String gid() {
             return call.gid();
         }
 
-        /** The coordinator's call, with the id of the branch. */
+        /** The coordinator's call, with the ID of the branch. */
         public BranchCall call() {
             return call;
         }

@@ -8,8 +8,8 @@ import java.util.HexFormat;
 import java.util.UUID;
 
 /**
- * One call from a participant to an outside service, such as a payment provider. All its values are the same at each
- * repeat, in every process. Immutable.
+ * An external call: one call from a participant to an external service, such as a payment provider. All its values are
+ * the same at each retry, in every process. Immutable.
  */
 public final class OutsideCall {
     private final String scope;
@@ -19,7 +19,7 @@ public final class OutsideCall {
 
     /**
      * @param scope see {@link KeySalt#scope}
-     * @param operation differs from that of the coordinator's call if a cancel repeats the try
+     * @param operation differs from that of the coordinator's call if a cancel retries the try
      * @param generation see {@link BranchNotes#generation}; 0 for a try
      */
     OutsideCall(String scope, BranchCall call, Operation operation, int generation) {
@@ -31,10 +31,10 @@ public final class OutsideCall {
 
     /**
      * The idempotency key of this call: a UUID of 36 characters in lower case. Send it to the service, so that the
-     * service recognises a repeated call. It is no secret.
+     * service recognises a duplicate. It is no secret.
      *
-     * <p>The key is computed from the name of the transaction log, the gid, the branch and the operation. A confirm or
-     * a cancel gets a new key if it is sent after an operator has settled the branch.
+     * <p>The key is computed from the log name, the transaction ID ({@code gid}), the branch and the operation. A
+     * confirm or a cancel gets a new key if it is sent after an operator has resolved the branch manually.
      *
      * <p>Two applications whose logs have no name could compute equal keys. So their keys also depend on a random
      * value, the salt, which is stored beside the participant's table. A table without the column {@code origin_mark}
@@ -52,12 +52,12 @@ public final class OutsideCall {
         return key(scope, BranchKey.of(call), Operation.TRY, 0);
     }
 
-    /** The transaction's global id. */
+    /** The transaction ID. */
     public String gid() {
         return call.gid();
     }
 
-    /** The branch's id within the transaction. */
+    /** The branch's ID within the transaction. */
     public String branch() {
         return call.branch();
     }

@@ -9,9 +9,9 @@ import org.jdbi.v3.core.Handle;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The context of one step of a participant: a try, a confirm or a cancel. It gives the step's code access to the local
- * database transaction, the locks and the coordinator's call. Use it only on the step's thread, and not after the step
- * has returned.
+ * The context of one step of a TCC participant: a try, a confirm or a cancel. It gives the step's code access to the
+ * local database transaction, the locks and the coordinator's call. Use it only on the step's thread, and not after the
+ * step has returned.
  *
  * <p>Actions that you register with Jdbi's {@code afterCommit} or {@code afterRollback} run after the transaction, and
  * before the participant sends its reply. They cannot use the step's handle. They do not run if the process dies first,
@@ -29,22 +29,22 @@ public final class StepContext {
         this.holds = holds;
     }
 
-    /** The transaction's global id. */
+    /** The transaction ID. */
     public String gid() {
         return call.gid();
     }
 
-    /** The coordinator's call, with the id of the branch and the reason of a cancel. */
+    /** The coordinator's call, with the ID of the branch and the reason of a cancel. */
     public BranchCall call() {
         return call;
     }
 
-    /** Jdbi's handle on the step's local transaction. It refuses to commit or roll back. */
+    /** Jdbi's handle on the step's local transaction. It rejects commit and rollback. */
     public Handle handle() {
         return handle;
     }
 
-    /** The connection of the step's local transaction. It refuses to commit or roll back. */
+    /** The connection of the step's local transaction. It rejects commit and rollback. */
     public Connection connection() {
         return handle.getConnection();
     }

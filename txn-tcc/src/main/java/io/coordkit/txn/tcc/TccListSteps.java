@@ -3,15 +3,15 @@ package io.coordkit.txn.tcc;
 import java.sql.SQLException;
 
 /**
- * Steps that can also confirm many reservations in one local transaction. Under load, that saves commits. If many
- * orders want the same product, their confirms can become one {@code UPDATE}.
+ * TCC steps with a batch confirm, which confirms many reservations in one local transaction. Under load, that saves
+ * commits. If many orders update the same product (a hot row), their confirms can become one {@code UPDATE}.
  *
- * <p>Coordkit forms a list only if several confirms are waiting at the same time. A single confirm still goes to
- * {@link #onConfirm}. Both methods must have the same effect. No lists are formed if the application has a
- * {@link io.coordkit.StepHook}, because a list would mix tenants.
+ * <p>Coordkit forms a batch only if several confirms are waiting at the same time. A single confirm still goes to
+ * {@link #onConfirm}. Both methods must have the same effect. No batches are formed if the application has a
+ * {@link io.coordkit.StepHook}, because a batch would mix tenants.
  *
  * <p>If an action of Jdbi's {@code afterCommit} throws, Jdbi skips the later actions of the same handle. So if each
- * order of a list registers an action, give each its own handle: {@code list.handle().getJdbi().useHandle(...)}.
+ * order of a batch registers an action, give each its own handle: {@code list.handle().getJdbi().useHandle(...)}.
  *
  * @param <Q> the type of the request
  * @param <R> the type of the try's result; {@code Void} if there is none

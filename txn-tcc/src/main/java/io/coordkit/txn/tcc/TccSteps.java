@@ -6,17 +6,17 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The business logic of a participant in Try-Confirm-Cancel transactions. Each method runs in a local database
- * transaction. That transaction also records the call in the guard table, by which Coordkit recognises repeated calls.
- * So the method takes effect once or not at all, however often the call is delivered. If the method throws an
- * exception, the local transaction is rolled back.
+ * The business logic of a participant in TCC (Try-Confirm-Cancel) transactions. Each method runs in a local database
+ * transaction. That transaction also records the call in the guard table, by which Coordkit recognises duplicates. So
+ * the method is idempotent: it takes effect at most once. If the method throws an exception, the local transaction is
+ * rolled back.
  *
- * <p>Write only through the step's Jdbi handle or JDBC connection, and not after the method has returned. Both refuse
- * to commit or roll back. After a deadlock or a lock timeout, the whole method runs again in a new transaction, even if
- * it has caught the exception itself. So it must have no effects outside the database transaction. Implementations must
- * be thread-safe.
+ * <p>Write only through the step's Jdbi handle or JDBC connection, and not after the method has returned. Both reject
+ * commit and rollback. After a deadlock or a lock timeout, the whole method is retried in a new transaction, even if it
+ * has caught the exception itself. So it must have no side effects outside the database transaction. Implementations
+ * must be thread-safe.
  *
- * <p>With the starter for Spring Boot, writes through Spring join the transaction too; see
+ * <p>With the Spring Boot starter, writes through Spring join the transaction too; see
  * {@code docs/guides/spring-participants.md}.
  *
  * <p>Actions of the handle's {@code afterCommit} and {@code afterRollback} run when the local transaction has ended,
@@ -33,20 +33,20 @@ public interface TccSteps<Q, R> extends ParticipantSteps<Q, R> {
      *
      * @return the result, at most 1 MiB when written; null only if the participant's type has no result
      * @throws RefusedException if the business refuses; the transaction is then aborted. After any other exception, the
-     *     try is repeated until the transaction's deadline
+     *     try is retried until the transaction's deadline
      */
     @Nullable
     R onTry(StepContext step, Q request) throws SQLException;
 
     /**
-     * Uses the reservation. Runs only after the try has succeeded, and is repeated until it succeeds.
+     * Uses the reservation. Runs only after the try has succeeded, and is retried until it succeeds.
      *
      * @param result what the try returned. Null if the participant's type has no result, or had none when the try ran
      */
     void onConfirm(StepContext step, Q request, @Nullable R result) throws SQLException;
 
     /**
-     * Gives the reservation back. Runs only after the try has succeeded, and is repeated until it succeeds.
+     * Releases the reservation. Runs only after the try has succeeded, and is retried until it succeeds.
      *
      * @param result what the try returned. Null if the participant's type has no result, or had none when the try ran
      */

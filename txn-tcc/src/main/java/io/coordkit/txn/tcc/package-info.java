@@ -1,4 +1,4 @@
-/** Coordinators and participants of Try-Confirm-Cancel. */
+/** Coordinators and participants of TCC (Try-Confirm-Cancel) transactions. */
 @NullMarked
 package io.coordkit.txn.tcc;
 
