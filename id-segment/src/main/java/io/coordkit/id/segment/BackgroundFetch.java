@@ -28,7 +28,7 @@ final class BackgroundFetch {
 
     private final String tag;
     private final RangeFetch ranges;
-    private final Prefetcher prefetcher;
+    private final FetchExecutor fetchExecutor;
     private final Lock lock;
     private final Condition changed;
     private final LongSupplier wanted;
@@ -50,14 +50,14 @@ final class BackgroundFetch {
     BackgroundFetch(
             String tag,
             RangeFetch ranges,
-            Prefetcher prefetcher,
+            FetchExecutor fetchExecutor,
             Lock lock,
             Condition changed,
             LongSupplier wanted,
             Consumer<Segment> onFetched) {
         this.tag = tag;
         this.ranges = ranges;
-        this.prefetcher = prefetcher;
+        this.fetchExecutor = fetchExecutor;
         this.lock = lock;
         this.changed = changed;
         this.wanted = wanted;
@@ -67,7 +67,7 @@ final class BackgroundFetch {
     /** Starts a fetch in the background. Does nothing if one is already active. */
     void start() {
         if (!closed && !active) {
-            active = prefetcher.run(this::fetch, 0);
+            active = fetchExecutor.run(this::fetch, 0);
             failure = null;
         }
     }
@@ -139,7 +139,8 @@ final class BackgroundFetch {
         }
         failure = thrown;
         failures++;
-        active = repeat && prefetcher.run(this::fetch, BACKOFF.after(failures).toNanos());
+        active =
+                repeat && fetchExecutor.run(this::fetch, BACKOFF.after(failures).toNanos());
     }
 
     /** Stops fetching. If a call to the allocator is still running, waits for its end, but for at most two seconds. */

@@ -29,7 +29,7 @@ final class DailyIds implements IdGenerator, IdView.Source {
     private final InstantSource clock;
     private final Duration lead;
     private final Function<String, PrefetchedIds> open;
-    private final Prefetcher prefetcher;
+    private final FetchExecutor fetchExecutor;
     private final Consumer<DailyIds> onClose;
     private final ReentrantLock lock = new ReentrantLock();
     private volatile Day current;
@@ -43,7 +43,7 @@ final class DailyIds implements IdGenerator, IdView.Source {
             InstantSource clock,
             Duration lead,
             Function<String, PrefetchedIds> open,
-            Prefetcher prefetcher,
+            FetchExecutor fetchExecutor,
             Consumer<DailyIds> onClose) {
         this.tag = tag;
         this.zone = zone;
@@ -51,7 +51,7 @@ final class DailyIds implements IdGenerator, IdView.Source {
         this.clock = clock;
         this.lead = lead;
         this.open = open;
-        this.prefetcher = prefetcher;
+        this.fetchExecutor = fetchExecutor;
         this.onClose = onClose;
         this.current = day(LocalDate.ofInstant(clock.instant(), zone));
     }
@@ -63,12 +63,12 @@ final class DailyIds implements IdGenerator, IdView.Source {
             InstantSource clock,
             Duration runway,
             Function<String, PrefetchedIds> open,
-            Prefetcher prefetcher,
+            FetchExecutor fetchExecutor,
             Consumer<DailyIds> onClose) {
         IdTags.require(tag);
         Duration atLeast = runway.compareTo(MIN_LEAD) < 0 ? MIN_LEAD : runway;
         Duration lead = atLeast.compareTo(MAX_LEAD) > 0 ? MAX_LEAD : atLeast;
-        return new DailyIds(tag, zone, digits, clock, lead, open, prefetcher, onClose);
+        return new DailyIds(tag, zone, digits, clock, lead, open, fetchExecutor, onClose);
     }
 
     /** @param prefix the date, multiplied so that it forms the high decimal digits of each id */
@@ -149,7 +149,7 @@ final class DailyIds implements IdGenerator, IdView.Source {
 
     /** Closes the generator of one day in the background, because it calls the store to return its unused ids. */
     private void closeInBackground(@Nullable Day day) {
-        if (day != null && !prefetcher.run(day.ids::close, 0)) {
+        if (day != null && !fetchExecutor.run(day.ids::close, 0)) {
             day.ids.close();
         }
     }

@@ -64,8 +64,8 @@ public final class SegmentIds implements PrefetchedIds {
      */
     public static IdGenerator over(
             String tag, RangeAllocator allocator, SegmentOptions options, CoordObserver observer) {
-        Prefetcher prefetcher = new Prefetcher();
-        return over(tag, allocator, options, observer, System::nanoTime, prefetcher, prefetcher::close);
+        FetchExecutor fetchExecutor = new FetchExecutor();
+        return over(tag, allocator, options, observer, System::nanoTime, fetchExecutor, fetchExecutor::close);
     }
 
     static PrefetchedIds over(
@@ -74,9 +74,9 @@ public final class SegmentIds implements PrefetchedIds {
             SegmentOptions options,
             CoordObserver observer,
             LongSupplier ticker,
-            Prefetcher prefetcher,
+            FetchExecutor fetchExecutor,
             Runnable onClose) {
-        SegmentSupply supply = supply(tag, allocator, options, observer, ticker, prefetcher);
+        SegmentSupply supply = supply(tag, allocator, options, observer, ticker, fetchExecutor);
         return switch (options.mode()) {
             case STRICT -> new SegmentIds(tag, supply, onClose);
             case STRIPED -> new StripedIds(tag, supply, onClose);
@@ -89,12 +89,12 @@ public final class SegmentIds implements PrefetchedIds {
             SegmentOptions options,
             CoordObserver observer,
             LongSupplier ticker,
-            Prefetcher prefetcher) {
+            FetchExecutor fetchExecutor) {
         IdTags.require(tag);
         requireOrder(tag, allocator, options);
         CoordObserver guarded = observer.guarded();
         RangeFetch fetch = new RangeFetch(tag, allocator, guarded, ticker);
-        return new SegmentSupply(tag, fetch, options, guarded, ticker, prefetcher);
+        return new SegmentSupply(tag, fetch, options, guarded, ticker, fetchExecutor);
     }
 
     static void requireOrder(String tag, RangeAllocator allocator, SegmentOptions options) {

@@ -54,7 +54,7 @@ final class SegmentSupply {
             SegmentOptions options,
             CoordObserver observer,
             LongSupplier ticker,
-            Prefetcher prefetcher) {
+            FetchExecutor fetchExecutor) {
         this.tag = tag;
         this.ranges = ranges;
         this.maxWait = options.patience();
@@ -62,7 +62,7 @@ final class SegmentSupply {
         this.observer = observer;
         this.ticker = ticker;
         this.rate = new UsageRate(options.runway(), options.maxStep(), ticker.getAsLong());
-        this.fetch = new BackgroundFetch(tag, ranges, prefetcher, lock, changed, rate::idsToRequest, this::add);
+        this.fetch = new BackgroundFetch(tag, ranges, fetchExecutor, lock, changed, rate::idsToRequest, this::add);
     }
 
     Segment current() {

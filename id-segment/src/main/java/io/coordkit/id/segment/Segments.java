@@ -28,7 +28,7 @@ public final class Segments implements AutoCloseable {
     private final CoordObserver observer;
     private final InstantSource clock;
     private final LongSupplier ticker;
-    private final Prefetcher prefetcher = new Prefetcher();
+    private final FetchExecutor fetchExecutor = new FetchExecutor();
     private final Map<String, PrefetchedIds> open = new ConcurrentHashMap<>();
     private final Set<DailyIds> daily = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -78,7 +78,7 @@ public final class Segments implements AutoCloseable {
     }
 
     private PrefetchedIds generator(String tag, SegmentOptions its, Runnable onClose) {
-        return SegmentIds.over(tag, allocator, its, observer, ticker, prefetcher, onClose);
+        return SegmentIds.over(tag, allocator, its, observer, ticker, fetchExecutor, onClose);
     }
 
     /**
@@ -114,7 +114,7 @@ public final class Segments implements AutoCloseable {
                 clock,
                 options.runway(),
                 day -> generator(day, dailyOptions, () -> {}), // DailyIds closes it after midnight
-                prefetcher,
+                fetchExecutor,
                 daily::remove);
         daily.add(ids);
         return ids;
@@ -142,7 +142,7 @@ public final class Segments implements AutoCloseable {
         if (closed.compareAndSet(false, true)) {
             daily.forEach(DailyIds::close);
             open.values().forEach(IdGenerator::close);
-            prefetcher.close();
+            fetchExecutor.close();
         }
     }
 }

@@ -25,11 +25,11 @@ class RunwayTest {
 
     private final AtomicLong nanos = new AtomicLong();
     private final List<CoordEvent> events = new CopyOnWriteArrayList<>();
-    private final Prefetcher prefetcher = new Prefetcher();
+    private final FetchExecutor fetchExecutor = new FetchExecutor();
     private final ScriptedAllocator allocator = new ScriptedAllocator(100);
     private IdGenerator ids = generator(Duration.ofMinutes(1));
 
-    /** @param maxWait measured by the real clock; callers here can be faster than the prefetcher */
+    /** @param maxWait measured by the real clock; callers here can be faster than the executor */
     private IdGenerator generator(Duration maxWait) {
         return SegmentIds.over(
                 "order",
@@ -37,8 +37,8 @@ class RunwayTest {
                 SegmentOptions.DEFAULTS.withRunway(Duration.ofSeconds(60)).withPatience(maxWait),
                 events::add,
                 nanos::get,
-                prefetcher,
-                prefetcher::close);
+                fetchExecutor,
+                fetchExecutor::close);
     }
 
     @AfterEach
@@ -123,13 +123,13 @@ class RunwayTest {
     }
 
     /**
-     * Waits until no fetch is running, which is when all threads of the prefetcher are free. The event about a range
+     * Waits until no fetch is running, which is when all threads of the executor are free. The event about a range
      * comes before the end of its fetch, and only then callers can get its ids.
      */
     private void awaitEndOfFetches() throws Exception {
-        Phaser free = new Phaser(Prefetcher.THREADS + 1);
-        for (int i = 0; i < Prefetcher.THREADS; i++) {
-            prefetcher.run(free::arriveAndAwaitAdvance, 0);
+        Phaser free = new Phaser(FetchExecutor.THREADS + 1);
+        for (int i = 0; i < FetchExecutor.THREADS; i++) {
+            fetchExecutor.run(free::arriveAndAwaitAdvance, 0);
         }
         free.awaitAdvanceInterruptibly(free.arrive(), 60, TimeUnit.SECONDS);
     }

@@ -138,18 +138,18 @@ final class RedlockAdmin implements AdminBackend {
      * Calls all nodes. Returns whether a majority of them had voted for the given lock holder and carried out the call.
      */
     private CompletionStage<Boolean> byMajority(Function<RedlockNode, CompletableFuture<List<Object>>> act) {
-        MajorityCount majorityCount = new MajorityCount(backend.nodes().size());
+        QuorumCount quorumCount = new QuorumCount(backend.nodes().size());
         for (RedlockNode node : backend.nodes()) {
             var unused = backend.withTimeout(act.apply(node)).whenComplete((reply, failure) -> {
                 if (failure != null) {
-                    majorityCount.unknown(node, RedisFailure.reason(failure));
+                    quorumCount.unknown(node, RedisFailure.reason(failure));
                 } else if (((Number) reply.get(0)).intValue() == 1) {
-                    majorityCount.done();
+                    quorumCount.done();
                 } else {
-                    majorityCount.refused(node, "it has not voted for that holder");
+                    quorumCount.refused(node, "it has not voted for that holder");
                 }
             });
         }
-        return majorityCount.verdict().thenApply(Optional::isEmpty);
+        return quorumCount.verdict().thenApply(Optional::isEmpty);
     }
 }

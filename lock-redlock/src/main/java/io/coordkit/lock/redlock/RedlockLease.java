@@ -39,16 +39,16 @@ final class RedlockLease {
     /** Completes as soon as it is certain whether a majority keeps the lock for this time. */
     CompletionStage<Renewal> keepFor(RedlockRequest request, Duration time) {
         Round round = new Round(request, time, nextRound());
-        MajorityCount majorityCount = new MajorityCount(numbers.length);
+        QuorumCount quorumCount = new QuorumCount(numbers.length);
         for (int i = 0; i < numbers.length; i++) {
             int node = i;
-            var unused = round.keep(node, majorityCount).thenAcceptBoth(majorityCount.verdict(), (vote, refusal) -> {
+            var unused = round.keep(node, quorumCount).thenAcceptBoth(quorumCount.verdict(), (vote, refusal) -> {
                 if (vote == Vote.MISSING && refusal.isEmpty()) {
                     round.restore(node);
                 }
             });
         }
-        return majorityCount.renewal(time);
+        return quorumCount.renewal(time);
     }
 
     /**
@@ -57,19 +57,19 @@ final class RedlockLease {
      * until the lease is over.
      */
     CompletionStage<Optional<String>> poll(RedlockRequest request) {
-        MajorityCount majorityCount = new MajorityCount(numbers.length);
+        QuorumCount quorumCount = new QuorumCount(numbers.length);
         for (int i = 0; i < numbers.length; i++) {
             RedlockNode node = backend.nodes().get(i);
             var unused = backend.withTimeout(node.keep(request.keys(), request.vote(), POLL, request.ttl()))
                     .whenComplete((reply, failure) -> {
                         if (reply != null && NodeAnswer.code(reply) != 1) {
-                            majorityCount.unknown(node, NodeAnswer.refusal(reply));
+                            quorumCount.unknown(node, NodeAnswer.refusal(reply));
                         } else {
-                            RedlockRenewals.count(majorityCount, node, reply, 1, failure);
+                            RedlockRenewals.count(quorumCount, node, reply, 1, failure);
                         }
                     });
         }
-        return majorityCount.verdict();
+        return quorumCount.verdict();
     }
 
     /**
@@ -133,14 +133,14 @@ final class RedlockLease {
             this.round = round;
         }
 
-        CompletableFuture<Vote> keep(int index, MajorityCount majorityCount) {
+        CompletableFuture<Vote> keep(int index, QuorumCount quorumCount) {
             RedlockNode node = backend.nodes().get(index);
             if (!request.hasVoteOf(index)) {
-                majorityCount.refused(node, "it has not voted for this holder");
+                quorumCount.refused(node, "it has not voted for this holder");
                 return CompletableFuture.completedFuture(Vote.MISSING);
             }
             return backend.withTimeout(node.keep(request.keys(), vote, nextNumber(round, index, 0), time))
-                    .handle((reply, failure) -> RedlockRenewals.count(majorityCount, node, reply, 1, failure));
+                    .handle((reply, failure) -> RedlockRenewals.count(quorumCount, node, reply, 1, failure));
         }
 
         /** The request may end during this call, and the node may vote after the release. It is then released again. */

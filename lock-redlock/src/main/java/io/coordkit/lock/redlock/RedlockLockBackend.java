@@ -147,18 +147,18 @@ final class RedlockLockBackend implements LockBackend {
      * has.
      */
     CompletionStage<Void> majority(List<CompletableFuture<?>> calls) {
-        MajorityCount majorityCount = new MajorityCount(nodes().size());
+        QuorumCount quorumCount = new QuorumCount(nodes().size());
         for (int i = 0; i < calls.size(); i++) {
             RedlockNode node = nodes().get(i);
             var unused = withTimeout(calls.get(i)).whenComplete((reply, failure) -> {
                 if (failure == null) {
-                    majorityCount.done();
+                    quorumCount.done();
                 } else {
-                    majorityCount.unknown(node, RedisFailure.reason(failure));
+                    quorumCount.unknown(node, RedisFailure.reason(failure));
                 }
             });
         }
-        return majorityCount.verdict().thenAccept(refusal -> {});
+        return quorumCount.verdict().thenAccept(refusal -> {});
     }
 
     /**

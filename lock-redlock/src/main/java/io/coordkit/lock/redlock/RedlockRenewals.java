@@ -32,13 +32,13 @@ final class RedlockRenewals {
     private final List<Entry> batch;
 
     /** A lock request and the result of its renewal so far. */
-    private record Entry(RedlockRequest request, MajorityCount majorityCount) {}
+    private record Entry(RedlockRequest request, QuorumCount quorumCount) {}
 
     RedlockRenewals(RedlockLockBackend backend, List<RedlockRequest> due) {
         this.backend = backend;
         this.batch = due.stream()
                 .map(request ->
-                        new Entry(request, new MajorityCount(backend.nodes().size())))
+                        new Entry(request, new QuorumCount(backend.nodes().size())))
                 .toList();
     }
 
@@ -59,7 +59,7 @@ final class RedlockRenewals {
                     }
                 });
         return batch.stream()
-                .map(entry -> entry.majorityCount().renewal(entry.request().ttl()))
+                .map(entry -> entry.quorumCount().renewal(entry.request().ttl()))
                 .toList();
     }
 
@@ -69,7 +69,7 @@ final class RedlockRenewals {
         List<Entry> missing = new ArrayList<>();
         for (int i = 0; i < batch.size(); i++) {
             Entry entry = batch.get(i);
-            Vote vote = count(entry.majorityCount(), node, reply, i + 1, failure);
+            Vote vote = count(entry.quorumCount(), node, reply, i + 1, failure);
             if (vote == Vote.KEPT) {
                 entry.request().votedBy(index, entry.request().granted());
             } else if (vote == Vote.MISSING) {
@@ -94,24 +94,24 @@ final class RedlockRenewals {
      * @param position where the reply has the answer for this lock
      */
     static Vote count(
-            MajorityCount majorityCount,
+            QuorumCount quorumCount,
             RedlockNode node,
             @Nullable List<Object> reply,
             int position,
             @Nullable Throwable failure) {
         if (reply == null) {
-            majorityCount.unknown(node, failure == null ? RedisFailure.SILENCE : RedisFailure.reason(failure));
+            quorumCount.unknown(node, failure == null ? RedisFailure.SILENCE : RedisFailure.reason(failure));
         } else if (NodeAnswer.code(reply) != 1) {
-            majorityCount.refused(node, NodeAnswer.refusal(reply));
+            quorumCount.refused(node, NodeAnswer.refusal(reply));
         } else if (reply.get(position) instanceof String reason) {
-            majorityCount.refused(node, "it was released by force: " + reason);
+            quorumCount.refused(node, "it was released by force: " + reason);
         } else if (NodeAnswer.number(reply, position) == 1) {
-            majorityCount.done();
+            quorumCount.done();
             return Vote.KEPT;
         } else if (NodeAnswer.number(reply, position) == 2) {
-            majorityCount.refused(node, "it has voted for another holder");
+            quorumCount.refused(node, "it has voted for another holder");
         } else {
-            majorityCount.refused(node, "its vote is gone: expired, deleted or lost in a restart");
+            quorumCount.refused(node, "its vote is gone: expired, deleted or lost in a restart");
             return Vote.MISSING;
         }
         return Vote.UNAVAILABLE;
@@ -119,7 +119,7 @@ final class RedlockRenewals {
 
     private void voteAgain(int node, List<Entry> missing) {
         List<RedlockRequest> again = missing.stream()
-                .filter(entry -> entry.majorityCount().hasMajority())
+                .filter(entry -> entry.quorumCount().hasMajority())
                 .map(Entry::request)
                 .filter(request -> !request.isAbandoned())
                 .toList();

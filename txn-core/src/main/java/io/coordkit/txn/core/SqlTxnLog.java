@@ -18,9 +18,9 @@ import io.coordkit.txn.core.internal.LogArguments;
 import io.coordkit.txn.core.internal.LogRules;
 import io.coordkit.txn.core.internal.TakeoverClaim;
 import io.coordkit.txn.core.internal.sql.LeaseTable;
+import io.coordkit.txn.core.internal.sql.LocalWorkAttempt;
 import io.coordkit.txn.core.internal.sql.LogDatabase;
 import io.coordkit.txn.core.internal.sql.LogTable;
-import io.coordkit.txn.core.internal.sql.OwnWrites;
 import io.coordkit.txn.core.internal.sql.SharedDecisions;
 import io.coordkit.txn.core.internal.sql.SqlClaims;
 import io.coordkit.txn.core.internal.sql.SqlLogAccess;
@@ -215,7 +215,8 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
             return database.askWithWork(
                     "decision " + commit.decision() + " of '" + commit.gid() + "' with local work",
                     work,
-                    (runner, caller) -> new OwnWrites(database, table, commit, facts, work).decide(runner, caller));
+                    (runner, caller) ->
+                            new LocalWorkAttempt(database, table, commit, facts, work).decide(runner, caller));
         } catch (TxnException e) {
             if (SqlErrors.isContention(e)) {
                 throw new WorkFailedException(commit.gid(), e);

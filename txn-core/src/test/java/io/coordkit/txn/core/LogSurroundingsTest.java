@@ -65,12 +65,12 @@ class LogSurroundingsTest {
                     return surroundings.open(LogSurroundingsTest::inUse);
                 }
             };
-            return List.of(rules, new OwnWrites(surroundings));
+            return List.of(rules, new LocalWorkAttempt(surroundings));
         }
     }
 
     /** The application's writes in the transaction of a decision. */
-    record OwnWrites(Surroundings surroundings) {
+    record LocalWorkAttempt(Surroundings surroundings) {
         @InSurroundings
         void areCommittedOnlyWithTheirDecision() {
             surroundings.execute("CREATE TABLE orders (gid VARCHAR(64))");

@@ -49,7 +49,7 @@ final class DeliveryAttempt {
         this.parts = target.parts();
         this.batch = batch;
         this.stored = stored;
-        this.limit = parts.timeLimits().after(stored.lastError());
+        this.limit = parts.timeouts().after(stored.lastError());
     }
 
     /** Calls the destination, and returns whether it has answered. Only an {@link AsyncDestination} answers later. */
@@ -167,7 +167,7 @@ final class DeliveryAttempt {
         // A transport has the same time limit, and may notice its end before the sender does.
         boolean isLate = !target.isAsync() && System.nanoTime() - began >= limit.toNanos();
         Throwable failure = LogText.printable(thrown);
-        String error = isLate ? DeliveryTimeLimits.error(limit) : DeliveryFailureReports.describe(failure);
+        String error = isLate ? DeliveryTimeouts.error(limit) : DeliveryFailureReports.describe(failure);
         if (!batch.end(error)) {
             return;
         }

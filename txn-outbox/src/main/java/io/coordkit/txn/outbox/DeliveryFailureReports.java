@@ -43,7 +43,7 @@ final class DeliveryFailureReports {
         report(
                 stored,
                 error,
-                "The repeat may take " + LogText.duration(parts.timeLimits().after(error)) + ". " + MORE_TIME,
+                "The repeat may take " + LogText.duration(parts.timeouts().after(error)) + ". " + MORE_TIME,
                 null);
     }
 
@@ -79,7 +79,7 @@ final class DeliveryFailureReports {
                     stored.id(),
                     name,
                     took.toMillis(),
-                    LogText.duration(parts.timeLimits().longest()),
+                    LogText.duration(parts.timeouts().longest()),
                     MORE_TIME);
         }
     }
@@ -101,7 +101,7 @@ final class DeliveryFailureReports {
                             + " destination is reachable, and that its client has a time limit",
                     stored.id(),
                     name,
-                    LogText.duration(parts.timeLimits().after(stored.lastError())),
+                    LogText.duration(parts.timeouts().after(stored.lastError())),
                     LogText.duration(parts.stageLimit()));
         }
     }

@@ -116,20 +116,20 @@ final class DestinationCalls {
     /** Ends the batch if its call has exceeded the time limit. A destination that acknowledges later gets longer. */
     void limit(MessageBatch batch, long now) {
         if (target.isAsync()) {
-            batch.reportLateCall(now, parts.timeLimits()).ifPresent(reports::unanswered);
+            batch.reportLateCall(now, parts.timeouts()).ifPresent(reports::unanswered);
             batch.abortCallAfter(now, parts.stageLimit()).ifPresent(stored -> {
                 batch.givenUp.complete(true);
                 reports.givenUp(stored, batch.error().orElseThrow());
             });
         } else {
-            batch.abortLateCall(now, parts.timeLimits())
+            batch.abortLateCall(now, parts.timeouts())
                     .ifPresent(stored -> reports.timedOut(stored, batch.error().orElseThrow()));
         }
     }
 
     /** Warns if the call of an aborted batch still runs a second after its time limit. */
     void reportStuck(MessageBatch batch, long now) {
-        batch.reportLateCall(now - Duration.ofSeconds(1).toNanos(), parts.timeLimits())
+        batch.reportLateCall(now - Duration.ofSeconds(1).toNanos(), parts.timeouts())
                 .ifPresent(reports::stuck);
     }
 

@@ -102,13 +102,13 @@ final class MessageBatch {
     }
 
     /** Ends the batch if its call has exceeded its time limit, and returns the message of this call. */
-    synchronized Optional<StoredMessage> abortLateCall(long now, DeliveryTimeLimits limits) {
+    synchronized Optional<StoredMessage> abortLateCall(long now, DeliveryTimeouts limits) {
         return isCalling ? abortCallAfter(now, limit(limits)) : Optional.empty();
     }
 
     /** As {@link #abortLateCall}, with the same limit for each attempt. */
     synchronized Optional<StoredMessage> abortCallAfter(long now, Duration limit) {
-        return hasCalledFor(now, limit) && abort(DeliveryTimeLimits.error(limit))
+        return hasCalledFor(now, limit) && abort(DeliveryTimeouts.error(limit))
                 ? Optional.of(messages.get(delivered))
                 : Optional.empty();
     }
@@ -132,7 +132,7 @@ final class MessageBatch {
     }
 
     /** Returns the message of a call that was late at that time and still runs, but only once. */
-    synchronized Optional<StoredMessage> reportLateCall(long time, DeliveryTimeLimits limits) {
+    synchronized Optional<StoredMessage> reportLateCall(long time, DeliveryTimeouts limits) {
         if (isReported || !isLate(time, limits)) {
             return Optional.empty();
         }
@@ -140,11 +140,11 @@ final class MessageBatch {
         return Optional.of(messages.get(delivered));
     }
 
-    private boolean isLate(long time, DeliveryTimeLimits limits) {
+    private boolean isLate(long time, DeliveryTimeouts limits) {
         return isCalling && hasCalledFor(time, limit(limits));
     }
 
-    private Duration limit(DeliveryTimeLimits limits) {
+    private Duration limit(DeliveryTimeouts limits) {
         return limits.after(messages.get(delivered).lastError());
     }
 

@@ -28,7 +28,7 @@ record SenderParts(
         CoordObserver observer,
         Duration pollInterval,
         Duration lease,
-        DeliveryTimeLimits timeLimits,
+        DeliveryTimeouts timeouts,
         Backoff retry,
         Function<Destination, ShareLimit> concurrency,
         boolean isConcurrencySet,
@@ -49,7 +49,7 @@ record SenderParts(
 
     /** When the stage of an {@link AsyncDestination} is given up. Its client may still deliver, so that is late. */
     Duration stageLimit() {
-        return new DeliveryTimeLimits(Collections.max(List.of(timeLimits.first(), lease))).longest();
+        return new DeliveryTimeouts(Collections.max(List.of(timeouts.first(), lease))).longest();
     }
 
     /** Whether deliveries may begin. */

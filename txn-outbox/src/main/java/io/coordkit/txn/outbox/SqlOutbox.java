@@ -189,7 +189,7 @@ public final class SqlOutbox {
                     observer.guarded(),
                     pollInterval,
                     lease,
-                    new DeliveryTimeLimits(callTimeout),
+                    new DeliveryTimeouts(callTimeout),
                     Backoff.forFailures(retryFirst, retryMax),
                     destination -> chosen.orElseGet(() -> defaultConcurrency(destination, executor)),
                     chosen.isPresent(),

@@ -23,8 +23,8 @@ class ReleasedEncodingsTest {
     @Test
     void exceededTimeLimit_isInTheLastError() {
         String stored = "No answer within PT1M";
-        assertThat(DeliveryTimeLimits.error(Duration.ofMinutes(1))).isEqualTo(stored);
-        assertThat(new DeliveryTimeLimits(Duration.ofSeconds(30)).after(stored)).hasMinutes(2);
+        assertThat(DeliveryTimeouts.error(Duration.ofMinutes(1))).isEqualTo(stored);
+        assertThat(new DeliveryTimeouts(Duration.ofSeconds(30)).after(stored)).hasMinutes(2);
     }
 
     @Test

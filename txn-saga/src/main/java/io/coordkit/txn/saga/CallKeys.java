@@ -16,7 +16,8 @@ final class CallKeys {
     /** The idempotency key of an outside call of the current step. The UUID has version 8 (RFC 9562). */
     static String outside(SagaRow row, boolean isCompensation) {
         String run = run(row.start.run(), row.note(isCompensation ? Note.COMPENSATION_KEY : Note.ACTION_KEY));
-        String hash = SagaPlan.hash(run + " " + row.current().name() + (isCompensation ? " COMPENSATE" : " ACT"));
+        String hash =
+                RegisteredDefinition.hash(run + " " + row.current().name() + (isCompensation ? " COMPENSATE" : " ACT"));
         long high = HexFormat.fromHexDigitsToLong(hash, 0, 16);
         long low = HexFormat.fromHexDigitsToLong(hash, 16, 32);
         return new UUID((high & ~0xf000L) | 0x8000L, (low & (-1L >>> 2)) | Long.MIN_VALUE).toString();

@@ -50,7 +50,7 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
     private final String name;
     private final SagaGuard guard;
     private final GuardedCalls calls;
-    private final CountedRepeats repeats;
+    private final SagaCrashCounts crashCounts;
     private final SagaGuardPurge purge;
     private final ParticipantEntry entry;
     private final SqlExecutor database;
@@ -59,14 +59,14 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
             String name,
             SagaGuard guard,
             GuardedCalls calls,
-            CountedRepeats repeats,
+            SagaCrashCounts crashCounts,
             SagaGuardPurge purge,
             ParticipantEntry entry,
             SqlExecutor database) {
         this.name = name;
         this.guard = guard;
         this.calls = calls;
-        this.repeats = repeats;
+        this.crashCounts = crashCounts;
         this.purge = purge;
         this.entry = entry;
         this.database = database;
@@ -147,8 +147,8 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
     private CompletionStage<TryReply> answer(
             SagaCall call, boolean isAction, QueuedCall queued, Statements.Call<TryReply> work) {
         Supplier<TryReply> guarded = () -> calls.run(call, call.run(), call.step(), work);
-        CountedRepeats.Counted counted = new CountedRepeats.Counted(call, isAction);
-        return entry.receive(call.sagaId()).submit(queued, () -> repeats.run(counted, guarded));
+        SagaCrashCounts.Counted counted = new SagaCrashCounts.Counted(call, isAction);
+        return entry.receive(call.sagaId()).submit(queued, () -> crashCounts.run(counted, guarded));
     }
 
     @Override
@@ -185,7 +185,7 @@ public final class GuardedSagaParticipant implements SagaEndpoint, WorkGate.Owne
     public void close() {
         purge.close();
         entry.close();
-        repeats.close();
+        crashCounts.close();
         database.release();
     }
 }

@@ -115,7 +115,7 @@ public final class GuardedSagaParticipantBuilder {
                 logic.name(),
                 guard,
                 new GuardedCalls(new BranchTurns(found.dialect())),
-                new CountedRepeats(database, table, client.threads()),
+                new SagaCrashCounts(database, table, client.threads()),
                 purge,
                 entry,
                 database);

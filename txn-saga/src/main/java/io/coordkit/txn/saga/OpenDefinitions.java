@@ -37,8 +37,9 @@ final class OpenDefinitions {
         this.living = living;
     }
 
-    /** @param plans the definitions that this process has registered */
-    static OpenDefinitions read(Statements sql, SagaStore store, Collection<SagaPlan<?>> plans) throws SQLException {
+    /** @param registered the definitions that this process has registered */
+    static OpenDefinitions read(Statements sql, SagaStore store, Collection<RegisteredDefinition<?>> registered)
+            throws SQLException {
         Map<String, Definition> open = new LinkedHashMap<>();
         for (SagaQueues.Count count : store.queues().countOpen(sql)) {
             for (SagaRow row : store.sagas().select(sql, false, " WHERE id = ?", count.example())) {
@@ -52,9 +53,14 @@ final class OpenDefinitions {
         }
         return new OpenDefinitions(
                 List.copyOf(open.values()),
-                plans.stream()
-                        .map(plan -> new Definition(
-                                plan.saga().name(), plan.saga().version(), plan.key(), plan.steps(), 0, 0))
+                registered.stream()
+                        .map(definition -> new Definition(
+                                definition.saga().name(),
+                                definition.saga().version(),
+                                definition.key(),
+                                definition.steps(),
+                                0,
+                                0))
                         .toList(),
                 store.processes().livingPlans(sql));
     }
@@ -63,10 +69,11 @@ final class OpenDefinitions {
         return open.stream().filter(this::isMissing).map(this::explain).toList();
     }
 
-    /** Returns the definition with this {@link SagaPlan#key} or {@link SagaPlan#twin}, if it is missing. */
+    /** Returns the definition with this {@link RegisteredDefinition#key} or {@link RegisteredDefinition#invertedKey}, if it is missing. */
     Optional<MissingDefinition> missing(String key) {
         return open.stream()
-                .filter(each -> List.of(key, SagaPlan.twin(key)).contains(each.key()) && isMissing(each))
+                .filter(each ->
+                        List.of(key, RegisteredDefinition.invertedKey(key)).contains(each.key()) && isMissing(each))
                 .map(this::explain)
                 .findFirst();
     }

@@ -33,14 +33,15 @@ final class ProcessTable {
     }
 
     /** Renews the lease, and adds the rows that are new or were deleted during a pause. */
-    void renew(Statements sql, String owner, Set<String> plans, Duration lease) throws SQLException {
+    void renew(Statements sql, String owner, Set<String> registered, Duration lease) throws SQLException {
         String until = now + " + " + lease.toMillis();
-        if (sql.update("UPDATE " + table + " SET until_ms = " + until + " WHERE owner = ?", owner) >= plans.size()) {
+        if (sql.update("UPDATE " + table + " SET until_ms = " + until + " WHERE owner = ?", owner)
+                >= registered.size()) {
             return;
         }
         List<String> stored =
                 sql.list(row -> row.getString(1), "SELECT plan FROM " + table + " WHERE owner = ?", owner);
-        for (String plan : plans) {
+        for (String plan : registered) {
             if (!stored.contains(plan)) {
                 sql.update(
                         "INSERT INTO " + table + " (owner, plan, until_ms) VALUES (?, ?, " + until + ")", owner, plan);
@@ -69,7 +70,7 @@ final class ProcessTable {
         return living(sql, "owner");
     }
 
-    /** The plans that some process can run. */
+    /** The keys of the definitions that some process can run. */
     Set<String> livingPlans(Statements sql) throws SQLException {
         return living(sql, "plan").stream()
                 .filter(plan -> !plan.equals(NO_PLAN))

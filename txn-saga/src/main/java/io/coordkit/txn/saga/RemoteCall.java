@@ -100,7 +100,7 @@ final class RemoteCall {
         if (reply instanceof BranchReply.Refused refusal && refusal.code() == BranchReply.Code.HEURISTIC) {
             return Optional.of(new SagaChange(row).failed(error).stop(Attention.GUARD_IN_DOUBT, error));
         }
-        if (reply instanceof BranchReply.Refused refusal && CountedRepeats.reportsDeaths(refusal.reason())) {
+        if (reply instanceof BranchReply.Refused refusal && SagaCrashCounts.reportsDeaths(refusal.reason())) {
             return Optional.of(new SagaChange(row).failed(error).stop(Attention.FAILED, error));
         }
         return failure instanceof ParticipantBusyException || failure.getCause() instanceof ParticipantBusyException

@@ -90,7 +90,7 @@ record RunHandle(
 
     @Override
     public <R> Optional<R> result(SagaStep<?, R> step) {
-        return new StoredVersion(status(), engine.plans).result(step);
+        return new StoredVersion(status(), engine.registered).result(step);
     }
 
     @Override

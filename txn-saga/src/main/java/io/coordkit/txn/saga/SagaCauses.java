@@ -16,7 +16,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Lets the database count the sagas that have stopped, and those that no process can continue. */
-record SagaCauses(SagaStore store, Collection<SagaPlan<?>> plans) {
+record SagaCauses(SagaStore store, Collection<RegisteredDefinition<?>> registered) {
     private static final String COLUMNS = "name, version, plan, step_no, state, attention";
 
     private record Group(
@@ -43,7 +43,7 @@ record SagaCauses(SagaStore store, Collection<SagaPlan<?>> plans) {
             } else if (!living.contains(group.plan())) {
                 String text = "Saga '" + group.name() + "': no running process has registered version "
                         + group.version() + " with these steps";
-                definitions = definitions == null ? OpenDefinitions.read(sql, store, plans) : definitions;
+                definitions = definitions == null ? OpenDefinitions.read(sql, store, registered) : definitions;
                 String detail = definitions
                         .missing(group.plan())
                         .map(MissingDefinition::text)

@@ -38,7 +38,7 @@ final class SagaDispatcher {
     /** Sagas whose waits end within this time share one scan. */
     private static final long SHARED_MS = 25;
 
-    /** Few sagas are stored under the {@link SagaPlan#twin}, so all its steps share one page. */
+    /** Few sagas are stored under the {@link RegisteredDefinition#invertedKey}, so all its steps share one page. */
     private static final int SETTLED_PAGE = 100;
 
     private static final int PAGE_FACTOR_IN_COMPETITION = 8;
@@ -136,7 +136,7 @@ final class SagaDispatcher {
     }
 
     private void scan() {
-        if (engine.plans.isEmpty() || !engine.isRunning()) {
+        if (engine.registered.isEmpty() || !engine.isRunning()) {
             return;
         }
         long now = System.nanoTime();
@@ -193,7 +193,7 @@ final class SagaDispatcher {
     /** Reads the pages of all definitions together. */
     private List<SagaQueues.Candidate> due(int pageFactor) {
         Map<List<String>, Integer> limits = new LinkedHashMap<>();
-        engine.plans.values().forEach(plan -> limits.putAll(pagesOf(plan, pageFactor)));
+        engine.registered.values().forEach(definition -> limits.putAll(pagesOf(definition, pageFactor)));
         if (limits.isEmpty()) {
             return List.of();
         }
@@ -203,8 +203,8 @@ final class SagaDispatcher {
                 sql -> sql.sendingFirst(setting, () -> store.queues().due(sql, limits, interval)));
         found.stream()
                 .filter(saga -> saga.dueInMs() <= 0)
-                .flatMap(saga ->
-                        Stream.ofNullable(planOf(saga)).map(plan -> plan.pools().get(saga.stepNo())))
+                .flatMap(saga -> Stream.ofNullable(definitionOf(saga))
+                        .map(definition -> definition.pools().get(saga.stepNo())))
                 .collect(Collectors.groupingBy(pool -> pool, Collectors.counting()))
                 .forEach((pool, count) -> {
                     if (count > pool.permits()) {
@@ -216,14 +216,14 @@ final class SagaDispatcher {
     }
 
     /** A page is longer than its pool has permits, so that a backlog shows and brings another scan. */
-    private static Map<List<String>, Integer> pagesOf(SagaPlan<?> plan, int pageFactor) {
+    private static Map<List<String>, Integer> pagesOf(RegisteredDefinition<?> definition, int pageFactor) {
         Map<List<String>, Integer> limits = new LinkedHashMap<>();
         List<String> settled = new ArrayList<>();
-        for (int step = 0; step < plan.pools().size(); step++) {
-            StepPool pool = plan.pools().get(step);
+        for (int step = 0; step < definition.pools().size(); step++) {
+            StepPool pool = definition.pools().get(step);
             if (pool.hasRoom()) {
-                limits.put(List.of(SagaQueues.waiting(plan.key(), step)), pageFactor * pool.permits() + 1);
-                settled.add(SagaQueues.waiting(SagaPlan.twin(plan.key()), step));
+                limits.put(List.of(SagaQueues.waiting(definition.key(), step)), pageFactor * pool.permits() + 1);
+                settled.add(SagaQueues.waiting(RegisteredDefinition.invertedKey(definition.key()), step));
             } else {
                 pool.callWhenFree();
             }
@@ -234,32 +234,36 @@ final class SagaDispatcher {
         return limits;
     }
 
-    private @Nullable SagaPlan<?> planOf(SagaQueues.Candidate saga) {
-        return engine.plans.get(engine.plans.containsKey(saga.plan()) ? saga.plan() : SagaPlan.twin(saga.plan()));
+    private @Nullable RegisteredDefinition<?> definitionOf(SagaQueues.Candidate saga) {
+        return engine.registered.get(
+                engine.registered.containsKey(saga.plan())
+                        ? saga.plan()
+                        : RegisteredDefinition.invertedKey(saga.plan()));
     }
 
     private void handOver(SagaQueues.Candidate saga, boolean hasOwnerDied) {
-        SagaPlan<?> plan = planOf(saga);
-        if (plan == null || handedOver.contains(saga.run())) {
+        RegisteredDefinition<?> definition = definitionOf(saga);
+        if (definition == null || handedOver.contains(saga.run())) {
             return;
         }
-        StepPool pool = plan.pools().get(saga.stepNo());
+        StepPool pool = definition.pools().get(saga.stepNo());
         if (!pool.tryEnter(true)) {
             pool.callWhenFree();
             return;
         }
         handedOver.add(saga.run());
-        SagaTask task = new SagaTask(engine, plan, saga.run(), pool);
+        SagaTask task = new SagaTask(engine, definition, saga.run(), pool);
         task.start(() -> {
             try {
-                return engine.isRunning() ? claim(saga, plan, task, hasOwnerDied) : Optional.empty();
+                return engine.isRunning() ? claim(saga, definition, task, hasOwnerDied) : Optional.empty();
             } finally {
                 handedOver.remove(saga.run());
             }
         });
     }
 
-    private Optional<SagaRow> claim(SagaQueues.Candidate saga, SagaPlan<?> plan, SagaTask task, boolean hasOwnerDied) {
+    private Optional<SagaRow> claim(
+            SagaQueues.Candidate saga, RegisteredDefinition<?> definition, SagaTask task, boolean hasOwnerDied) {
         boolean isOrphan = !saga.owner().isEmpty();
         Optional<SagaChange> claimed = store.call(sql -> {
             Optional<SagaRow> stored = store.sagas().find(sql, saga.id());
@@ -272,7 +276,7 @@ final class SagaDispatcher {
                             row -> row.start.run().equals(saga.run()) && row.epoch == saga.epoch())
                     .map(row -> claimOrPostpone(row, task, hasOwnerDied));
             if (change.isPresent() && !isOrphan && change.get().after.isOwned()) {
-                signals.takeWithClaim(sql, plan, change.get());
+                signals.takeWithClaim(sql, definition, change.get());
             }
             boolean isClaimed = change.isPresent()
                     && (!isOrphan || store.sagas().isFree(sql, saga.id()))

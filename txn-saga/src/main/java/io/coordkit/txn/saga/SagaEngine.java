@@ -57,7 +57,7 @@ final class SagaEngine {
     final CrashSuspects suspects = new CrashSuspects();
 
     /** The registered definitions, by their key. */
-    final Map<String, SagaPlan<?>> plans = new ConcurrentHashMap<>();
+    final Map<String, RegisteredDefinition<?>> registered = new ConcurrentHashMap<>();
 
     /** The number of tasks of each run. A cancelled saga has two while its former call has not returned. */
     final Map<String, Integer> running = new ConcurrentHashMap<>();
@@ -81,7 +81,7 @@ final class SagaEngine {
         this.hook = store.client().hook();
         this.localSteps = new LocalSteps(store.sagas(), runner);
         this.dispatcher = new SagaDispatcher(this, store, options.pollInterval());
-        this.admin = new SqlSagaAdmin(store, plans, this::changed, () -> {});
+        this.admin = new SqlSagaAdmin(store, registered, this::changed, () -> {});
         this.cleanup = new SagaCleanup(store, options, admin, reports);
         this.renewals = new BackgroundLoop(
                 store.client().threads(),
@@ -105,7 +105,7 @@ final class SagaEngine {
         cleanup.start();
     }
 
-    <I> SagaPlan<I> plan(Saga<I> saga) {
+    <I> RegisteredDefinition<I> define(Saga<I> saga) {
         StepList steps = StepList.of(saga);
         if (!steps.waits().isEmpty()) {
             store.waits().state().require(saga + " has a step that waits, and so");
@@ -119,9 +119,9 @@ final class SagaEngine {
                         + " configured. " + Remedy.addSagaParticipant(participant));
             }
         }
-        return new SagaPlan<>(
+        return new RegisteredDefinition<>(
                 saga,
-                SagaPlan.keyOf(saga, steps),
+                RegisteredDefinition.keyOf(saga, steps),
                 steps,
                 steps.entries().stream().map(step -> pool(saga, step)).toList());
     }
@@ -144,22 +144,23 @@ final class SagaEngine {
                 same -> new StepPool(threads, limit.usual(), dispatcher::wake));
     }
 
-    /** Renews the lease. It covers the added plans before this process runs their sagas. */
-    void renew(List<SagaPlan<?>> added) {
+    /** Renews the lease. It covers the added definitions before this process runs their sagas. */
+    void renew(List<RegisteredDefinition<?>> added) {
         leaseLock.lock();
         try {
-            Set<String> keys = new HashSet<>(plans.keySet());
-            added.forEach(plan -> keys.add(plan.key()));
-            keys.addAll(keys.stream().map(SagaPlan::twin).toList());
+            Set<String> keys = new HashSet<>(registered.keySet());
+            added.forEach(definition -> keys.add(definition.key()));
+            keys.addAll(keys.stream().map(RegisteredDefinition::invertedKey).toList());
             if (!keys.isEmpty() && !isClosed()) {
                 store.callIdempotent(sql -> {
                     store.processes().renew(sql, owner, keys, options.lease());
                     return true;
                 });
-                added.forEach(plan -> plans.put(plan.key(), plan));
+                added.forEach(definition -> registered.put(definition.key(), definition));
                 added.stream()
-                        .filter(plan -> plan.steps().entries().stream().anyMatch(StepList.Entry::isSignal))
-                        .forEach(plan -> store.hints().listen(plan.key(), dispatcher::hinted));
+                        .filter(definition ->
+                                definition.steps().entries().stream().anyMatch(StepList.Entry::isSignal))
+                        .forEach(definition -> store.hints().listen(definition.key(), dispatcher::hinted));
             }
         } finally {
             leaseLock.unlock();
@@ -168,10 +169,10 @@ final class SagaEngine {
 
     /** Returns the hint for a signal to this saga. Other processes need none if this one can continue the saga. */
     Hint hintFor(SagaRow saga) {
-        String plan = saga.start.plan();
-        return plans.containsKey(plan) && isRunning()
+        String key = saga.start.plan();
+        return registered.containsKey(key) && isRunning()
                 ? Hint.NONE
-                : store.hints().forQueue(plan);
+                : store.hints().forQueue(key);
     }
 
     /** Stores a change of the owner, and returns it. Empty if this process has lost the saga. */

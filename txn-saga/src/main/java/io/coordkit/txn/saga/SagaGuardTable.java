@@ -110,7 +110,7 @@ final class SagaGuardTable {
         return sql.first(row -> row.getInt(1), "SELECT state FROM " + table + ONE, key(call));
     }
 
-    /** Reads a count of {@link CountedRepeats}. It has a row of its own, whose step is the name of the counter. */
+    /** Reads a count of {@link SagaCrashCounts}. It has a row of its own, whose step is the name of the counter. */
     int repeats(Statements sql, SagaCall call, String counter) throws SQLException {
         return sql.first(row -> row.getInt(1), "SELECT seen FROM " + table + ONE, call.run(), counter)
                 .orElse(0);

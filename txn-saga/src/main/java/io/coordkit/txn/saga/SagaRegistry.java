@@ -20,7 +20,7 @@ final class SagaRegistry {
 
     private final SagaEngine engine;
     private final ServiceClaims claims;
-    private final Map<Saga<?>, SagaPlan<?>> registered = new ConcurrentHashMap<>();
+    private final Map<Saga<?>, RegisteredDefinition<?>> registered = new ConcurrentHashMap<>();
     private final ReentrantLock registration = new ReentrantLock();
 
     SagaRegistry(SagaEngine engine, ServiceClaims claims) {
@@ -33,26 +33,26 @@ final class SagaRegistry {
         registration.lock();
         try {
             engine.requireOpen();
-            List<SagaPlan<?>> all = new ArrayList<>(registered.values());
+            List<RegisteredDefinition<?>> all = new ArrayList<>(registered.values());
             for (Saga<?> saga : definitions) {
                 if (saga.steps().isEmpty()) {
                     throw new IllegalArgumentException(saga + " has no steps");
                 } else if (all.stream().noneMatch(known -> known.saga().equals(saga))) {
-                    SagaPlan<?> plan = engine.plan(saga);
-                    all.forEach(known -> compare(plan, known));
-                    all.add(plan);
+                    RegisteredDefinition<?> entry = engine.define(saga);
+                    all.forEach(known -> compare(entry, known));
+                    all.add(entry);
                 }
             }
-            List<SagaPlan<?>> added = List.copyOf(all.subList(registered.size(), all.size()));
+            List<RegisteredDefinition<?>> added = List.copyOf(all.subList(registered.size(), all.size()));
             claims.claim(definitions.stream().map(Saga::name).toList());
             engine.renew(added);
-            added.forEach(plan -> registered.put(plan.saga(), plan));
+            added.forEach(entry -> registered.put(entry.saga(), entry));
         } finally {
             registration.unlock();
         }
     }
 
-    private static void compare(SagaPlan<?> added, SagaPlan<?> known) {
+    private static void compare(RegisteredDefinition<?> added, RegisteredDefinition<?> known) {
         if (added.key().equals(known.key())) {
             throw new IllegalArgumentException(added.saga() + " is already registered with another definition that has"
                     + " the same steps. Register only one of them, or give the new one another version");
@@ -68,15 +68,15 @@ final class SagaRegistry {
     }
 
     /** Throws an {@link IllegalStateException} unless this very object is registered. */
-    SagaPlan<?> planOf(Saga<?> definition) {
-        SagaPlan<?> plan = registered.get(definition);
-        if (plan == null) {
+    RegisteredDefinition<?> definitionOf(Saga<?> definition) {
+        RegisteredDefinition<?> entry = registered.get(definition);
+        if (entry == null) {
             boolean hasNamesake =
                     registered.keySet().stream().map(Saga::toString).anyMatch(definition.toString()::equals);
             throw new IllegalStateException(definition + " is not registered"
                     + (hasNamesake ? " with this definition. Pass the same Saga object that you have declared" : "")
                     + ". " + Remedy.ADD_SAGA);
         }
-        return plan;
+        return entry;
     }
 }

@@ -182,7 +182,7 @@ final class SagaRow implements SagaStatus {
     }
 
     String storedPlan() {
-        return notes.changeCalls() ? SagaPlan.twin(start.plan()) : start.plan();
+        return notes.changeCalls() ? RegisteredDefinition.invertedKey(start.plan()) : start.plan();
     }
 
     boolean isOwned() {

@@ -226,7 +226,7 @@ final class SagaTable {
                         from.getString("run_id"),
                         from.getString("name"),
                         from.getInt("version"),
-                        notes.changeCalls() ? SagaPlan.twin(plan) : plan,
+                        notes.changeCalls() ? RegisteredDefinition.invertedKey(plan) : plan,
                         StepList.parse(steps),
                         from.getString("trace"),
                         from.getLong("started_ms"),

@@ -27,7 +27,7 @@ final class SagaTask {
     private static final Duration FRESH = Duration.ofSeconds(1);
 
     private final SagaEngine engine;
-    private final SagaPlan<?> plan;
+    private final RegisteredDefinition<?> definition;
     private final String run;
     private StepPool pool;
     /** A slow database must not make the task renew its proof for ever. */
@@ -37,9 +37,9 @@ final class SagaTask {
     private volatile boolean hasEnded;
 
     /** @param pool where the caller has taken a permit for this task */
-    SagaTask(SagaEngine engine, SagaPlan<?> plan, String run, StepPool pool) {
+    SagaTask(SagaEngine engine, RegisteredDefinition<?> definition, String run, StepPool pool) {
         this.engine = engine;
-        this.plan = plan;
+        this.definition = definition;
         this.run = run;
         this.pool = pool;
         engine.running.merge(run, 1, Integer::sum);
@@ -71,7 +71,7 @@ final class SagaTask {
             if (!engine.isClosed()) {
                 log.warn(
                         "The progress of a saga of '{}' could not be stored. It continues when the database answers: {}",
-                        plan.saga().name(),
+                        definition.saga().name(),
                         LogText.brief(e));
             }
             engine.dispatcher.backOff();
@@ -86,7 +86,7 @@ final class SagaTask {
     private boolean runHere(SagaRow first) {
         SagaRow row = first;
         while (row.isOwned()) {
-            StepPool needed = plan.pools().get(row.stepNo);
+            StepPool needed = definition.pools().get(row.stepNo);
             Optional<SagaChange> instead = beforeCall(row);
             if (instead.isEmpty() && !needed.equals(pool) && needed.tryEnter(false)) {
                 pool.leave();
@@ -157,7 +157,7 @@ final class SagaTask {
     }
 
     private Optional<SagaChange> attempt(SagaRow row) {
-        StepAttempt<?> attempt = new StepAttempt<>(engine, plan.saga(), row);
+        StepAttempt<?> attempt = new StepAttempt<>(engine, definition.saga(), row);
         if (row.current().kind() != StepList.Kind.LOCAL || row.isAtWait()) {
             return attempt.run();
         }

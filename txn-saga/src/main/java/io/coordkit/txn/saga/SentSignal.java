@@ -68,7 +68,7 @@ final class SentSignal {
                                     .toList()
                             + ". Send each saga only the signals of its version. If you have renamed this one, send the old one");
         }
-        Optional<String> refusal = new StoredVersion(saga, engine.plans)
+        Optional<String> refusal = new StoredVersion(saga, engine.registered)
                 .codecOf(step)
                 .filter(own -> !own.equals(signal.codec()))
                 .flatMap(own -> WaitStep.refusal(own, value.bytes).or(() -> lackedProperty(own)));
@@ -134,7 +134,7 @@ final class SentSignal {
             return SignalOutcome.TOO_LATE;
         }
         Codec<?> own =
-                new StoredVersion(saga, engine.plans).codecOf(slot.step()).orElse(signal.codec());
+                new StoredVersion(saga, engine.registered).codecOf(slot.step()).orElse(signal.codec());
         SignalValue.Match match = value.compare(own, slot.value().toByteArray());
         if (match == SignalValue.Match.SAME) {
             return SignalOutcome.REPEATED;

@@ -14,11 +14,11 @@ record SignalScan(SagaEngine engine, SagaStore store) {
 
     /** Returns true if more signals may wait than one scan reads. */
     boolean scan(Consumer<SagaQueues.Candidate> handOver) {
-        List<String> queues = engine.plans.values().stream()
-                .flatMap(plan -> plan.steps().waits().stream()
-                        .filter(step -> plan.steps().get(step).isSignal()
-                                && hasRoom(plan.pools().get(step)))
-                        .map(step -> SagaQueues.waiting(plan.key(), step)))
+        List<String> queues = engine.registered.values().stream()
+                .flatMap(definition -> definition.steps().waits().stream()
+                        .filter(step -> definition.steps().get(step).isSignal()
+                                && hasRoom(definition.pools().get(step)))
+                        .map(step -> SagaQueues.waiting(definition.key(), step)))
                 .toList();
         if (queues.isEmpty()) {
             return false;
@@ -51,7 +51,7 @@ record SignalScan(SagaEngine engine, SagaStore store) {
     }
 
     /** Lets a claim also leave a signal step, which saves a commit. All unusual cases are left to the task. */
-    void takeWithClaim(Statements sql, SagaPlan<?> plan, SagaChange claim) throws SQLException {
+    void takeWithClaim(Statements sql, RegisteredDefinition<?> definition, SagaChange claim) throws SQLException {
         SagaRow row = claim.after;
         if (row.isGoingForward()
                 && row.current().isSignal()
@@ -61,7 +61,8 @@ record SignalScan(SagaEngine engine, SagaStore store) {
                 && row.attempts == 0) {
             store.waits()
                     .find(sql, row, row.stepNo, false)
-                    .filter(slot -> new WaitStep(row, plan.saga().steps().get(row.stepNo), slot).hasReadableSignal())
+                    .filter(slot ->
+                            new WaitStep(row, definition.saga().steps().get(row.stepNo), slot).hasReadableSignal())
                     .ifPresent(slot -> claim.signalled(slot.value().toByteArray()));
         }
     }

@@ -35,14 +35,18 @@ final class SqlSagaAdmin implements SagaAdmin, AttentionCause.Source, MissingDef
     private static final String NO_EFFECT = "no-effect";
 
     private final SagaStore store;
-    private final Map<String, SagaPlan<?>> plans;
+    private final Map<String, RegisteredDefinition<?>> registered;
     private final Consumer<SagaChange> afterChange;
     private final Runnable atClose;
 
-    /** @param plans the definitions that this process has registered, by their key */
-    SqlSagaAdmin(SagaStore store, Map<String, SagaPlan<?>> plans, Consumer<SagaChange> afterChange, Runnable atClose) {
+    /** @param registered the definitions that this process has registered, by their key */
+    SqlSagaAdmin(
+            SagaStore store,
+            Map<String, RegisteredDefinition<?>> registered,
+            Consumer<SagaChange> afterChange,
+            Runnable atClose) {
         this.store = store;
-        this.plans = plans;
+        this.registered = registered;
         this.afterChange = afterChange;
         this.atClose = atClose;
     }
@@ -129,7 +133,7 @@ final class SqlSagaAdmin implements SagaAdmin, AttentionCause.Source, MissingDef
     @Override
     public Optional<Expected> expectedResult(String id) {
         return withoutData(id)
-                .flatMap(row -> new StoredVersion(row, plans).settledResults())
+                .flatMap(row -> new StoredVersion(row, registered).settledResults())
                 .map(SettledResults::expected);
     }
 
@@ -155,7 +159,7 @@ final class SqlSagaAdmin implements SagaAdmin, AttentionCause.Source, MissingDef
 
     @Override
     public List<AttentionCause> causes() {
-        return store.call(new SagaCauses(store, plans.values())::count);
+        return store.call(new SagaCauses(store, registered.values())::count);
     }
 
     @Override
@@ -164,7 +168,7 @@ final class SqlSagaAdmin implements SagaAdmin, AttentionCause.Source, MissingDef
     }
 
     OpenDefinitions definitions() {
-        return store.call(sql -> OpenDefinitions.read(sql, store, plans.values()));
+        return store.call(sql -> OpenDefinitions.read(sql, store, registered.values()));
     }
 
     @Override
@@ -192,7 +196,7 @@ final class SqlSagaAdmin implements SagaAdmin, AttentionCause.Source, MissingDef
     private SagaChange settled(SagaRow row, boolean tookEffect, byte @Nullable [] result) {
         SagaChange change = new StuckCall(row).settle(tookEffect, result);
         if (tookEffect) {
-            new StoredVersion(row, plans).settledResults().ifPresent(check -> check.require(result));
+            new StoredVersion(row, registered).settledResults().ifPresent(check -> check.require(result));
         }
         return change;
     }
@@ -204,7 +208,7 @@ final class SqlSagaAdmin implements SagaAdmin, AttentionCause.Source, MissingDef
             WaitSlot slot = row.awaited()
                     .filter(any -> row.current().isSignal())
                     .orElseThrow(() -> new IllegalStateException(row + " waits for no signal"));
-            Optional<String> refusal = new StoredVersion(row, plans)
+            Optional<String> refusal = new StoredVersion(row, registered)
                     .codecOf(row.stepNo)
                     .flatMap(codec -> WaitStep.strictRefusal(codec, typed.toByteArray()));
             if (refusal.isPresent()) {

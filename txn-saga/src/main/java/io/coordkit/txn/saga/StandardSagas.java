@@ -49,17 +49,17 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
 
     @Override
     public <I> SagaRun start(Saga<I> definition, String id, I input) {
-        SagaPlan<?> plan = planOf(definition);
-        SagaRow row = newRow(plan, definition, id, input);
+        RegisteredDefinition<?> registered = definitionOf(definition);
+        SagaRow row = newRow(registered, definition, id, input);
         insideSteps.began("Saga", id);
-        StepPool pool = plan.pools().get(0);
+        StepPool pool = registered.pools().get(0);
         if (!pool.tryEnter(false)) {
             SagaRun waiting = handle(row, input, engine.store.insert(row), null);
             pool.callWhenFree();
             return waiting;
         }
         // The saga is inserted with its owner, so it needs no claim.
-        SagaTask task = new SagaTask(engine, plan, row.start.run(), pool);
+        SagaTask task = new SagaTask(engine, registered, row.start.run(), pool);
         row.owner = engine.owner;
         row.calledMs = row.canBeginEarly() ? 0 : SagaRow.NEVER;
         SagaRun run = null;
@@ -99,25 +99,25 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     }
 
     private <I> SagaRun startIn(Connection transaction, Saga<I> definition, String id, I input) throws SQLException {
-        SagaRow row = newRow(planOf(definition), definition, id, input);
+        SagaRow row = newRow(definitionOf(definition), definition, id, input);
         SagaRow stored = engine.transactions.store(
                 transaction, "The start of saga '" + id + "'", sql -> engine.store.insertInTransaction(sql, row));
         return handle(row, input, stored, null);
     }
 
-    private SagaPlan<?> planOf(Saga<?> definition) {
+    private RegisteredDefinition<?> definitionOf(Saga<?> definition) {
         engine.requireOpen();
         engine.gate.markAwaited();
-        return registry.planOf(definition);
+        return registry.definitionOf(definition);
     }
 
-    private static <I> SagaRow newRow(SagaPlan<?> plan, Saga<I> definition, String id, I input) {
+    private static <I> SagaRow newRow(RegisteredDefinition<?> registered, Saga<I> definition, String id, I input) {
         byte[] bytes = PayloadChecks.writeReadable(definition.input(), Objects.requireNonNull(input, "input"));
         if (bytes.length > Payload.MAX_BYTES) {
             throw new IllegalArgumentException(
                     "The input of a saga may take 1 MiB, but has " + bytes.length + " bytes");
         }
-        return plan.newRow(SagaNames.id(id), bytes.clone());
+        return registered.newRow(SagaNames.id(id), bytes.clone());
     }
 
     /** The version may differ, because a start may be repeated after an upgrade. */
@@ -126,7 +126,7 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
             engine.reports.started(wanted);
             return new RunHandle(engine, wanted.id(), wanted.start.run(), true, task);
         }
-        new StoredVersion(stored, engine.plans).requireSameStart(wanted, input);
+        new StoredVersion(stored, engine.registered).requireSameStart(wanted, input);
         return handle(stored);
     }
 

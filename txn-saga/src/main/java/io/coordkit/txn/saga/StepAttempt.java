@@ -50,7 +50,7 @@ final class StepAttempt<I> {
         this.engine = engine;
         this.saga = saga;
         this.row = row;
-        this.stored = new StoredVersion(row, engine.plans);
+        this.stored = new StoredVersion(row, engine.registered);
         this.isCompensation = row.isCompensating();
     }
 

@@ -97,7 +97,7 @@ record StepNotes(Map<Key, Integer> numbers) {
         return new StepNotes(Map.copyOf(changed));
     }
 
-    /** Whether a process that skips the notes would make a wrong call. See {@link SagaPlan#twin}. */
+    /** Whether a process that skips the notes would make a wrong call. See {@link RegisteredDefinition#invertedKey}. */
     boolean changeCalls() {
         return numbers.keySet().stream().anyMatch(key -> key.note().changesCalls());
     }

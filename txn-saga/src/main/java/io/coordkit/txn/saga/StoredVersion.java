@@ -15,9 +15,9 @@ import java.util.Optional;
  * Reads and compares the bytes of a stored saga by the definition of its own version. After an upgrade, callers may
  * bring the steps and inputs of another version, whose codecs would read other values from the same bytes.
  *
- * @param plans the registered definitions, by their key
+ * @param registered the registered definitions, by their key
  */
-record StoredVersion(SagaRow row, Map<String, SagaPlan<?>> plans) {
+record StoredVersion(SagaRow row, Map<String, RegisteredDefinition<?>> registered) {
 
     /** Returns the result of a step; empty if the row has none. Throws if the step could misread the result. */
     <R> Optional<R> result(SagaStep<?, R> step) {
@@ -35,14 +35,14 @@ record StoredVersion(SagaRow row, Map<String, SagaPlan<?>> plans) {
         if (!new StuckCall(row).isAction()) {
             return Optional.of(SettledResults.NONE);
         }
-        return Optional.ofNullable(plans.get(row.start.plan()))
+        return Optional.ofNullable(registered.get(row.start.plan()))
                 .map(own ->
                         new SettledResults(own.saga().steps().get(row.stepNo).result()));
     }
 
     /** Returns the codec of a step's result; empty if it has none, or if the saga's version is not registered. */
     Optional<Codec<?>> codecOf(int step) {
-        return Optional.ofNullable(plans.get(row.start.plan()))
+        return Optional.ofNullable(registered.get(row.start.plan()))
                 .flatMap(own -> own.saga().steps().get(step).result());
     }
 
@@ -59,7 +59,7 @@ record StoredVersion(SagaRow row, Map<String, SagaPlan<?>> plans) {
 
     private <R> boolean mayRead(SagaStep<?, R> step, byte[] bytes) {
         Codec<R> given = step.result().orElseThrow();
-        SagaPlan<?> own = plans.get(row.start.plan());
+        RegisteredDefinition<?> own = registered.get(row.start.plan());
         if (own != null) {
             return own.saga()
                     .steps()
@@ -69,9 +69,9 @@ record StoredVersion(SagaRow row, Map<String, SagaPlan<?>> plans) {
                             codec.equals(given) || holds(() -> isSame(codec, bytes, given.read(bytes.clone()))))
                     .isPresent();
         }
-        boolean isOfOtherVersion = plans.values().stream()
-                .anyMatch(plan -> plan.saga().name().equals(row.name())
-                        && plan.saga().steps().contains(step));
+        boolean isOfOtherVersion = registered.values().stream()
+                .anyMatch(definition -> definition.saga().name().equals(row.name())
+                        && definition.saga().steps().contains(step));
         // Without a definition, only the bytes can show another version. A participant writes them in its own way.
         return !isOfOtherVersion
                 && (step.code() instanceof StepCode.Remote || holds(() -> mayHaveWritten(given, bytes)));
@@ -105,7 +105,7 @@ record StoredVersion(SagaRow row, Map<String, SagaPlan<?>> plans) {
             throw new IllegalArgumentException(row + " was started with another "
                     + (hasSameName ? "input" : "definition") + ". Give each saga its own id");
         }
-        SagaPlan<?> own = plans.get(row.start.plan());
+        RegisteredDefinition<?> own = registered.get(row.start.plan());
         boolean isSame = (own == null || hasSamePlan)
                 ? hasSameBytes
                 : holds(() -> isSameInput(own.saga().input(), input, wanted.input));

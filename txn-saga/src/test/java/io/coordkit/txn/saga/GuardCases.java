@@ -289,7 +289,7 @@ abstract class GuardCases extends GuardedContract {
                             "INSERT INTO coordkit_saga_guard (run_id, step, participant, saga_id, saga_name, state,"
                                     + " seen, created_ms) VALUES (?, ?, ?, '-', '-', 3, ?, 1)",
                             run,
-                            CountedRepeats.counter("send", operation),
+                            SagaCrashCounts.counter("send", operation),
                             MAIL.name(),
                             deaths);
         }

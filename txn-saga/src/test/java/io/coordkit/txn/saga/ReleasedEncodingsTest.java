@@ -56,7 +56,7 @@ class ReleasedEncodingsTest {
                 .filteredOn(
                         letter -> StepNotes.parse("charge:OS" + letter + "1:").changeCalls())
                 .containsExactly("a", "c", "r", "u");
-        assertThat(SagaPlan.twin("fedcba9876543210")).isEqualTo("0123456789abcdef");
+        assertThat(RegisteredDefinition.invertedKey("fedcba9876543210")).isEqualTo("0123456789abcdef");
     }
 
     @Test
@@ -67,14 +67,14 @@ class ReleasedEncodingsTest {
 
     @Test
     void countsAndEnds_areStepsOfTheGuard() {
-        assertThat(CountedRepeats.counter("ship", "act")).isEqualTo("act e5d5b971139eefeb36d6edb9938fa246");
+        assertThat(SagaCrashCounts.counter("ship", "act")).isEqualTo("act e5d5b971139eefeb36d6edb9938fa246");
         assertThat(SagaGuardTable.endStep("post")).isEqualTo("end 72231043bc1807e6f740b235eb7511ec");
     }
 
     @Test
     void deathsOfAParticipant_areWordsInItsRefusal() {
-        assertThat(CountedRepeats.reportsDeaths("The call probably kills the participant's process"))
+        assertThat(SagaCrashCounts.reportsDeaths("The call probably kills the participant's process"))
                 .isTrue();
-        assertThat(CountedRepeats.reportsDeaths("The call probably kills")).isFalse();
+        assertThat(SagaCrashCounts.reportsDeaths("The call probably kills")).isFalse();
     }
 }

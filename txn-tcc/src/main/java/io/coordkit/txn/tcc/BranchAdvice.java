@@ -7,7 +7,7 @@ import io.coordkit.txn.tcc.TccGuardRow.State;
 import java.time.Duration;
 import java.util.Locale;
 
-/** Tells operators what is wrong with a branch. {@link BranchSteps} says what to do. */
+/** Tells operators what is wrong with a branch. {@link BranchInstructions} says what to do. */
 final class BranchAdvice {
     static final Duration OVERDUE = Duration.ofMinutes(5);
 

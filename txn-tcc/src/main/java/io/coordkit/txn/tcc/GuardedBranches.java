@@ -29,7 +29,7 @@ final class GuardedBranches implements ParticipantBranches {
     private final ReservationTable reservations;
     private final GuardedCalls calls;
     private final ReservationSweeper sweeper;
-    private final RepeatedEnds repeats;
+    private final ConfirmCancelRetries retries;
     private final BranchAdmin admin;
     private final NotesTable notes;
 
@@ -45,7 +45,7 @@ final class GuardedBranches implements ParticipantBranches {
         this.reservations = new ReservationTable(layout, runtime.name());
         this.calls = new GuardedCalls(reservations.turns());
         RowTransactions rows = new RowTransactions(runner.executor(), reservations.turns());
-        this.repeats = new RepeatedEnds(runtime, rows, layout, found.closes());
+        this.retries = new ConfirmCancelRetries(runtime, rows, layout, found.closes());
         this.admin = new SqlBranchAdmin(rows, layout, runtime.name(), guard.settledResults());
         this.notes = new NotesTable(layout);
         this.sweeper = ReservationSweeper.of(runtime, runner.executor(), reservations, this);
@@ -103,7 +103,7 @@ final class GuardedBranches implements ParticipantBranches {
         if (call.operation() != Operation.CONFIRM) { // a cancel adds a row if its try has not arrived
             sweeper.rowAdded();
         }
-        return repeats.run(call, () -> calls.run(call, call.gid(), call.branch(), () -> carryOut(call, holds)));
+        return retries.run(call, () -> calls.run(call, call.gid(), call.branch(), () -> carryOut(call, holds)));
     }
 
     private TryReply carryOut(BranchCall call, @Nullable MultiHold holds) throws SQLException {
@@ -147,7 +147,7 @@ final class GuardedBranches implements ParticipantBranches {
     @Override
     public void close() {
         sweeper.stop();
-        repeats.close();
+        retries.close();
         runner.release();
     }
 }

@@ -116,7 +116,8 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
     public static <Q, R> GuardedParticipantBuilder<Q> outside(
             DataSource dataSource, ParticipantType<Q, R> type, OutsideSteps<Q, R> steps, KeyGuarantee guarantee) {
         StepCodecs<Q, R> codecs = StepCodecs.of(type);
-        return new GuardedParticipantBuilder<>(dataSource, codecs, OutsideBranches.opener(steps, codecs, guarantee))
+        return new GuardedParticipantBuilder<>(
+                        dataSource, codecs, ExternalCallBranches.opener(steps, codecs, guarantee))
                 .name(type.name());
     }
 

@@ -89,7 +89,7 @@ final class KeySalt {
                             + " Another such service would send the same idempotency keys, so a shared provider would"
                             + " skip calls. Give the service a name. Open branches then keep their keys. See"
                             + " docs/production/service-names.md",
-                    OutsideTable.NAME);
+                    ExternalCallTable.NAME);
         }
         return scope(home).orElseThrow();
     }

@@ -58,7 +58,7 @@ record NotesTable(TccGuardColumns layout) {
     /** Stores that a try has succeeded, as an operator says. */
     void storeSuccess(Statements sql, BranchKey key, Optional<Payload> result) throws SQLException {
         if (layout.isOutside()) {
-            set(sql, key, "answer = ?", OutsideTable.RESERVED);
+            set(sql, key, "answer = ?", ExternalCallTable.RESERVED);
         }
         if (result.isPresent()) {
             set(sql, key, "result = ?", result.get().toByteArray());
@@ -147,8 +147,8 @@ record NotesTable(TccGuardColumns layout) {
                 layout.salt().scope(row.getString("home")),
                 isOutside,
                 layout.state(row),
-                isOutside ? row.getInt("answer") : OutsideTable.UNKNOWN,
-                isOutside ? OutsideTable.decision(row) : notes.decision,
+                isOutside ? row.getInt("answer") : ExternalCallTable.UNKNOWN,
+                isOutside ? ExternalCallTable.decision(row) : notes.decision,
                 notes,
                 Instant.ofEpochMilli(row.getLong("deadline_ms")),
                 Instant.ofEpochMilli(row.getLong("now_ms")));

@@ -75,7 +75,7 @@ final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source, Stored
                     client.sqlExecutor(ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE),
                     new BranchTurns(sql.dialect()));
             List<BranchAdmin> admins = new ArrayList<>();
-            for (String name : List.of(TccGuardTable.NAME, OutsideTable.NAME)) {
+            for (String name : List.of(TccGuardTable.NAME, ExternalCallTable.NAME)) {
                 TableState found = TableState.read(sql, tables.find(sql, name), GuardedParticipant.class);
                 if (found.isUsable()) {
                     TccGuardColumns layout =

@@ -21,7 +21,7 @@ import java.util.Optional;
  * Without one, they can end it only if its try has never voted yes, so that no commit can include it.
  *
  * @param keyScope see {@link KeySalt#scope}
- * @param answer the column of {@link OutsideTable}; unknown for other branches
+ * @param answer the column of {@link ExternalCallTable}; unknown for other branches
  * @param decision the end that has begun; {@code TRIED} if none is known
  * @param now when the row was read
  */
@@ -72,7 +72,7 @@ record StoredBranch(
     }
 
     private Optional<Operation> awaitedCall() {
-        return isOutside && answer == OutsideTable.UNKNOWN ? Optional.of(Operation.TRY) : end();
+        return isOutside && answer == ExternalCallTable.UNKNOWN ? Optional.of(Operation.TRY) : end();
     }
 
     Optional<Operation> end() {
@@ -87,7 +87,7 @@ record StoredBranch(
 
     @Override
     public boolean takesResult() {
-        return isAtTry() && answer == OutsideTable.UNKNOWN;
+        return isAtTry() && answer == ExternalCallTable.UNKNOWN;
     }
 
     /** Includes the columns that earlier releases change, because these leave the notes alone. It differs by branch. */
@@ -117,7 +117,7 @@ record StoredBranch(
 
     @Override
     public List<Advice> advices() {
-        return BranchSteps.of(this);
+        return BranchInstructions.of(this);
     }
 
     @Override
@@ -161,7 +161,7 @@ record StoredBranch(
         if (stored != State.TRY_IN_DOUBT) {
             return stored.isStopped() && tookEffect; // an ended branch has no request any more, so nothing can repeat
         }
-        return !isAtTry() || answer != (tookEffect ? OutsideTable.REFUSED : OutsideTable.RESERVED);
+        return !isAtTry() || answer != (tookEffect ? ExternalCallTable.REFUSED : ExternalCallTable.RESERVED);
     }
 
     @Override

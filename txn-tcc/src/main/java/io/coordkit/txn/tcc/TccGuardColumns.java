@@ -64,7 +64,7 @@ record TccGuardColumns(Dialect dialect, TableState found, KeySalt salt) {
     }
 
     boolean isOutside() {
-        return table().name().equals(OutsideTable.NAME);
+        return table().name().equals(ExternalCallTable.NAME);
     }
 
     /** Returns this part of a statement if the table has the column {@code notes}, or else an empty text. */

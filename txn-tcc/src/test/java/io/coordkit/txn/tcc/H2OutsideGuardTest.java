@@ -6,7 +6,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("slow")
 @Tag("platform")
-class H2OutsideGuardTest extends OutsideGuardCases {
+class H2OutsideGuardTest extends ExternalCallGuardCases {
     @RegisterExtension
     static final OutsideDatabase DATABASE = new OutsideDatabase(OutsideDatabase::h2);
 

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("platform")
-class MariaDbOutsideGuardTest extends OutsideGuardCases {
+class MariaDbOutsideGuardTest extends ExternalCallGuardCases {
     @RegisterExtension
     static final OutsideDatabase DATABASE =
             new OutsideDatabase(() -> Servers.shared().mariaDb().createDatabase("outside_guard"));

@@ -6,7 +6,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("conformance")
-class MySqlOutsideGuardTest extends OutsideGuardCases {
+class MySqlOutsideGuardTest extends ExternalCallGuardCases {
     @RegisterExtension
     static final OutsideDatabase DATABASE =
             new OutsideDatabase(() -> Servers.shared().mySql().createDatabase("outside_guard"));

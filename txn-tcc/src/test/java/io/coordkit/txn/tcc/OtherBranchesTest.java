@@ -96,7 +96,7 @@ class OtherBranchesTest {
     @ParameterizedTest
     @CsvSource({"GUARD, true", "GUARD, false", "OUTSIDE, true", "OUTSIDE, false"})
     void withoutTheColumnOrItsValue_noNameIsSent(Kind kind, boolean hasColumn) throws Exception {
-        String table = kind == Kind.GUARD ? TccGuardTable.NAME : OutsideTable.NAME;
+        String table = kind == Kind.GUARD ? TccGuardTable.NAME : ExternalCallTable.NAME;
         try (BranchEndpoint released = open(kind, "own")) {
             send(released, "shop", "voucher", TRY);
         }
@@ -158,7 +158,7 @@ class OtherBranchesTest {
     void renamedLog_keepsTheKeysOfItsOutsideBranches() {
         BranchEndpoint card = open(Kind.OUTSIDE, "own");
         send(card, "shop", "card", TRY);
-        execute("UPDATE " + OutsideTable.NAME + " SET answer = NULL, result = NULL"); // the answer was lost
+        execute("UPDATE " + ExternalCallTable.NAME + " SET answer = NULL, result = NULL"); // the answer was lost
 
         assertThat(send(card, "renamed", "card", TRY)).isEqualTo(DONE);
         assertThat(send(card, "renamed", "card", CONFIRM)).isEqualTo(DONE);

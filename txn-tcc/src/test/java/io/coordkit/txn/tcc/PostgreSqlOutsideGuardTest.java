@@ -4,7 +4,7 @@ import io.coordkit.testkit.server.Servers;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-class PostgreSqlOutsideGuardTest extends OutsideGuardCases {
+class PostgreSqlOutsideGuardTest extends ExternalCallGuardCases {
     @RegisterExtension
     static final OutsideDatabase DATABASE =
             new OutsideDatabase(() -> Servers.shared().postgreSql().createDatabase("outside_guard"));

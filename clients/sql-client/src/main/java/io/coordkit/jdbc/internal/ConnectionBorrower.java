@@ -17,9 +17,9 @@ import io.coordkit.jdbc.internal.pool.KnownPool;
 import io.coordkit.jdbc.internal.pool.NoConnectionException;
 import io.coordkit.jdbc.internal.pool.PoolAccount;
 import io.coordkit.jdbc.internal.pool.RawConnection;
-import io.coordkit.jdbc.internal.pool.SpareConnection;
-import io.coordkit.jdbc.internal.pool.SpareConnections;
-import io.coordkit.jdbc.internal.pool.SpareKeeper;
+import io.coordkit.jdbc.internal.pool.ReservedConnection;
+import io.coordkit.jdbc.internal.pool.ReservedConnectionRotator;
+import io.coordkit.jdbc.internal.pool.ReservedConnections;
 import io.coordkit.jdbc.internal.pool.UnseenJta;
 import io.coordkit.jdbc.internal.source.OwnSource;
 import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
@@ -48,7 +48,7 @@ public final class ConnectionBorrower {
     private static final int BORROWERS = 32;
     private static final Duration IDLE = Duration.ofSeconds(1);
 
-    /** After this time without a connection from the pool, the spare one is used too. */
+    /** After this time without a connection from the pool, the reserved one is used too. */
     private static final Duration POOL_FIRST = Duration.ofMillis(10);
 
     /** An interrupted thread still waits this long, so that it can finish its work, such as a last write. */
@@ -77,23 +77,23 @@ public final class ConnectionBorrower {
         this.setSize = context.poolSize();
     }
 
-    /** See {@link SpareConnections#join}. */
-    Optional<SpareConnections.Share> joinSpare(KnownPool pool, ConnectionUse use) {
-        return SpareConnections.join(source, context.kit(), threads, pool, use);
+    /** See {@link ReservedConnections#join}. */
+    Optional<ReservedConnections.Share> joinReserved(KnownPool pool, ConnectionUse use) {
+        return ReservedConnections.join(source, context.kit(), threads, pool, use);
     }
 
-    /** The spare connection for statements that another client keeps, if this one may use it too. */
+    /** The reserved connection for statements that another client keeps, if this one may use it too. */
     @Nullable
-    SpareConnection spareOfOthers() {
-        SpareKeeper keeper =
-                SpareConnections.forStatements(source, context.kit()).orElse(null);
-        if (keeper == null) {
+    ReservedConnection reservedOfOthers() {
+        ReservedConnectionRotator rotator =
+                ReservedConnections.forStatements(source, context.kit()).orElse(null);
+        if (rotator == null) {
             return null;
         }
         if (account.isEmpty()) { // the first connection may not come from the data source
-            account = Optional.of(PoolAccount.of(keeper.pool()));
+            account = Optional.of(PoolAccount.of(rotator.pool()));
         }
-        return keeper.spare();
+        return rotator.reserved();
     }
 
     /** See {@link PartContext#isFirstToReport}. Each data source gets its own advice. */
@@ -185,18 +185,19 @@ public final class ConnectionBorrower {
     /**
      * Borrows a connection, and prepares it.
      *
-     * @param spare null to wait only for the pool
+     * @param reserved null to wait only for the pool
      * @throws NoConnectionException if the data source gives none
      */
-    SqlSession open(Choice choice, @Nullable SpareConnection spare, StatementTimeouts limits) throws SQLException {
+    SqlSession open(Choice choice, @Nullable ReservedConnection reserved, StatementTimeouts limits)
+            throws SQLException {
         RawConnection borrowed = switch (choice) {
             case POOL_DIRECTLY -> fromSource();
-            case POOL_BY_OTHER_THREAD -> byOtherThread(spare, false);
-            case SPARE_FIRST -> {
-                RawConnection free = spare == null ? null : spare.take();
-                yield free == null ? byOtherThread(spare, true) : free;
+            case POOL_BY_OTHER_THREAD -> byOtherThread(reserved, false);
+            case RESERVED_FIRST -> {
+                RawConnection free = reserved == null ? null : reserved.take();
+                yield free == null ? byOtherThread(reserved, true) : free;
             }
-            case PREPARED_OR_JOINED -> {
+            case CALLER_SCOPED_OR_JOINED -> {
                 noteHookedStep();
                 yield fromSource();
             }
@@ -205,7 +206,7 @@ public final class ConnectionBorrower {
         return prepare(borrowed, limits);
     }
 
-    /** Tells the budget that steps cannot use the spare connection. */
+    /** Tells the budget that steps cannot use the reserved connection. */
     private void noteHookedStep() {
         if (HookRunner.isInHook()) {
             account.ifPresent(PoolAccount::noteHookedStep);
@@ -213,10 +214,10 @@ public final class ConnectionBorrower {
     }
 
     /** Limits the statements on a connection that a framework has borrowed. */
-    ManagerConnection adopt(Connection connection, SqlExecutor executor) throws SQLException {
+    FrameworkConnectionTimeout adopt(Connection connection, SqlExecutor executor) throws SQLException {
         noteHookedStep();
         StatementSetting freshReads = Objects.requireNonNull(traits).freshReads();
-        return ManagerConnection.of(connection, Objects.requireNonNull(dialect), freshReads, executor);
+        return FrameworkConnectionTimeout.of(connection, Objects.requireNonNull(dialect), freshReads, executor);
     }
 
     public SqlSession prepare(RawConnection borrowed, StatementTimeouts limits) throws SQLException {
@@ -266,13 +267,14 @@ public final class ConnectionBorrower {
         return known;
     }
 
-    private RawConnection byOtherThread(@Nullable SpareConnection spare, boolean spareFirst) throws SQLException {
+    private RawConnection byOtherThread(@Nullable ReservedConnection reserved, boolean reservedFirst)
+            throws SQLException {
         CompletableFuture<RawConnection> first = new CompletableFuture<>();
         Runnable borrower = () -> borrowFor(first);
         borrowers.execute(borrower);
         try {
-            if (spare != null && (spareFirst || !isDoneSoon(first))) {
-                spare.lendTo(first);
+            if (reserved != null && (reservedFirst || !isDoneSoon(first))) {
+                reserved.lendTo(first);
             }
             return await(first);
         } finally {
@@ -333,12 +335,12 @@ public final class ConnectionBorrower {
 
     /** @param keeper gets a good connection of the pool, if it wants one */
     void giveBack(
-            SqlSession session, RawConnection borrowed, SqlSession.Health health, @Nullable SpareConnection keeper) {
+            SqlSession session, RawConnection borrowed, SqlSession.Health health, @Nullable ReservedConnection keeper) {
         if (health != SqlSession.Health.GOOD) {
             drop(borrowed, health);
         } else if (session.returnsToPool()) {
             borrowed.discard();
-        } else if (keeper != null && borrowed.spare() == null) {
+        } else if (keeper != null && borrowed.reserved() == null) {
             keeper.offer(borrowed);
         } else {
             borrowed.giveBack();

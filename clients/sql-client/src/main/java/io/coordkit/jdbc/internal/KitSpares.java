@@ -4,7 +4,7 @@ import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.assembly.PoolReserve;
 import io.coordkit.jdbc.internal.pool.ConnectionUse;
 import io.coordkit.jdbc.internal.pool.KnownPool;
-import io.coordkit.jdbc.internal.pool.SpareConnections;
+import io.coordkit.jdbc.internal.pool.ReservedConnections;
 import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.time.Uninterruptibly;
 import java.sql.SQLException;
@@ -17,7 +17,7 @@ import java.util.concurrent.TimeoutException;
 import javax.sql.DataSource;
 import org.slf4j.LoggerFactory;
 
-/** Joins the {@link SpareConnections} for the parts that a kit opens later. Stateless. */
+/** Joins the {@link ReservedConnections} for the parts that a kit opens later. Stateless. */
 public final class KitSpares implements PoolReserve {
     private static final Duration MAX_WAIT = Duration.ofSeconds(2);
 
@@ -25,7 +25,7 @@ public final class KitSpares implements PoolReserve {
     @Override
     public Runnable keep(DataSource source, PartContext context) {
         ConnectionBorrower client = new ConnectionBorrower(source, context);
-        CompletableFuture<List<SpareConnections.Share>> kept = CompletableFuture.supplyAsync(
+        CompletableFuture<List<ReservedConnections.Share>> kept = CompletableFuture.supplyAsync(
                 () -> join(client, context), task -> client.threads().start("coordkit-open", task));
         try {
             Uninterruptibly.get(kept, MAX_WAIT);
@@ -37,13 +37,14 @@ public final class KitSpares implements PoolReserve {
         };
     }
 
-    private static List<SpareConnections.Share> join(ConnectionBorrower client, PartContext context) {
-        List<SpareConnections.Share> kept = new ArrayList<>();
+    private static List<ReservedConnections.Share> join(ConnectionBorrower client, PartContext context) {
+        List<ReservedConnections.Share> kept = new ArrayList<>();
         KnownPool.started(client.source(), context.poolSize()).ifPresent(pool -> {
-            client.joinSpare(pool, ConnectionUse.STATEMENTS).ifPresent(kept::add);
+            client.joinReserved(pool, ConnectionUse.STATEMENTS).ifPresent(kept::add);
             // On a smaller pool, only parts that run the application's code take this one. JTA cannot use it.
-            if (client.framework().isEmpty() && SpareConnections.mostOf(pool.size()) >= ConnectionUse.values().length) {
-                client.joinSpare(pool, ConnectionUse.USER_CODE).ifPresent(kept::add);
+            if (client.framework().isEmpty()
+                    && ReservedConnections.mostOf(pool.size()) >= ConnectionUse.values().length) {
+                client.joinReserved(pool, ConnectionUse.USER_CODE).ifPresent(kept::add);
             }
             if (pool.joinsJta()) {
                 readSearchPath(client, context);

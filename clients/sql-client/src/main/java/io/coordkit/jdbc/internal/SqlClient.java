@@ -39,7 +39,7 @@ import org.slf4j.LoggerFactory;
  * or is dropped if it is bad. Statements have a time limit on the server. Tables are named with their schema.
  *
  * <p>Create the client on the thread that opens the part. Its threads end by themselves, so there is nothing to close
- * except the spare connections. Thread-safe.
+ * except the reserved connections. Thread-safe.
  */
 public final class SqlClient {
     private static final Logger log = LoggerFactory.getLogger(SqlClient.class);
@@ -142,7 +142,7 @@ public final class SqlClient {
     }
 
     /**
-     * Pools and spare connections are not checked right after a use, so a connection may be from before a restart of
+     * Pools and reserved connections are not checked right after a use, so a connection may be from before a restart of
      * the database. If the data source gives no connection at all, it has already waited as long as its user wants.
      */
     private static boolean isWorthAnotherStart(Exception failure) {
@@ -214,7 +214,7 @@ public final class SqlClient {
         return sameDatabase;
     }
 
-    /** Returns a new executor. It has no spare connection until {@link SqlExecutor#reserve}. */
+    /** Returns a new executor. It has no reserved connection until {@link SqlExecutor#reserve}. */
     public SqlExecutor sqlExecutor(ConnectionUse use, StatementTimeouts limits) {
         return new SqlExecutor(connections, database, use, limits);
     }

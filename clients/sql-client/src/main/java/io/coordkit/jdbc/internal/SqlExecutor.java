@@ -13,7 +13,7 @@ import io.coordkit.jdbc.internal.choice.Facts;
 import io.coordkit.jdbc.internal.pool.ConnectionUse;
 import io.coordkit.jdbc.internal.pool.KnownPool;
 import io.coordkit.jdbc.internal.pool.PoolAccount;
-import io.coordkit.jdbc.internal.pool.SpareConnection;
+import io.coordkit.jdbc.internal.pool.ReservedConnection;
 import io.coordkit.jdbc.internal.source.OwnSource;
 import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import java.sql.Connection;
@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
  * Runs one kind of work of a {@link SqlClient}, each time on a borrowed connection.
  *
  * <p>Callers may hold all connections of the application's pool while they wait for Coordkit. So after {@link #reserve},
- * an executor has a spare connection, which it uses while the pool is exhausted. Thread-safe.
+ * an executor has a reserved connection, which it uses while the pool is exhausted. Thread-safe.
  */
 public final class SqlExecutor {
     /** Shorter than the usual limits of pools that look for leaks. */
@@ -47,14 +47,14 @@ public final class SqlExecutor {
         T run(SqlSession session) throws SQLException;
     }
 
-    /** @param isExchanged whether a {@code SpareKeeper} exchanges the connection */
-    private record Reserved(SpareConnection spare, Runnable release, boolean isExchanged) {}
+    /** @param isExchanged whether a {@code ReservedConnectionRotator} exchanges the connection */
+    private record Reservation(ReservedConnection reserved, Runnable release, boolean isExchanged) {}
 
     private final ConnectionBorrower connections;
     private final String database;
     private final ConnectionUse use;
     private final StatementTimeouts limits;
-    private final AtomicReference<@Nullable Reserved> reserved;
+    private final AtomicReference<@Nullable Reservation> reservation;
 
     SqlExecutor(ConnectionBorrower connections, String database, ConnectionUse use, StatementTimeouts limits) {
         this(connections, database, use, limits, new AtomicReference<>());
@@ -65,17 +65,17 @@ public final class SqlExecutor {
             String database,
             ConnectionUse use,
             StatementTimeouts limits,
-            AtomicReference<@Nullable Reserved> reserved) {
-        this.reserved = reserved;
+            AtomicReference<@Nullable Reservation> reservation) {
+        this.reservation = reservation;
         this.connections = connections;
         this.database = database;
         this.use = use;
         this.limits = limits;
     }
 
-    /** Returns an executor with other limits, which shares the spare connection of this one. */
+    /** Returns an executor with other limits, which shares the reserved connection of this one. */
     public SqlExecutor with(StatementTimeouts others) {
-        return new SqlExecutor(connections, database, use, others, reserved);
+        return new SqlExecutor(connections, database, use, others, reservation);
     }
 
     /**
@@ -149,7 +149,7 @@ public final class SqlExecutor {
     }
 
     /** Applies this executor's limits to a connection that a framework has borrowed. */
-    public ManagerConnection adopt(Connection connection) throws SQLException {
+    public FrameworkConnectionTimeout adopt(Connection connection) throws SQLException {
         return connections.adopt(connection, this);
     }
 
@@ -164,12 +164,12 @@ public final class SqlExecutor {
 
     /** What is known about a call of this executor on this thread. */
     public Facts facts() {
-        SpareConnection spare = spare();
+        ReservedConnection reserved = reserved();
         return connections
                 .facts()
-                .and(Fact.SPARE_RESERVED, spare != null)
-                .and(Fact.SPARE_CONNECTED, spare != null && spare.hasConnection())
-                .and(Fact.RENEWAL, use == ConnectionUse.RENEWALS && Objects.equals(spare, ownSpare()))
+                .and(Fact.HAS_RESERVED, reserved != null)
+                .and(Fact.RESERVED_CONNECTED, reserved != null && reserved.hasConnection())
+                .and(Fact.RENEWAL, use == ConnectionUse.RENEWALS && Objects.equals(reserved, ownReserved()))
                 .and(Fact.BEYOND_BUDGET, use == ConnectionUse.USER_CODE && BudgetPermit.isCurrentBeyondLimit());
     }
 
@@ -179,34 +179,34 @@ public final class SqlExecutor {
     }
 
     public SqlSession open(Choice choice) throws SQLException {
-        SqlSession session = connections.open(choice, spare(), limits);
+        SqlSession session = connections.open(choice, reserved(), limits);
         keep(session);
         return session;
     }
 
-    /** A part that opens while callers hold the pool has no spare connection yet, and uses that of another part. */
-    private @Nullable SpareConnection spare() {
-        SpareConnection own = ownSpare();
-        boolean lacksSpare =
+    /** A part that opens while callers hold the pool has no reserved connection yet, and uses that of another part. */
+    private @Nullable ReservedConnection reserved() {
+        ReservedConnection own = ownReserved();
+        boolean lacksReserved =
                 use == ConnectionUse.RENEWALS ? !isIndependent() : use == ConnectionUse.STATEMENTS && own == null;
-        SpareConnection other = lacksSpare ? connections.spareOfOthers() : null;
+        ReservedConnection other = lacksReserved ? connections.reservedOfOthers() : null;
         return other == null ? own : other;
     }
 
-    private @Nullable SpareConnection ownSpare() {
-        Reserved mine = reserved.get();
-        return mine == null ? null : mine.spare();
+    private @Nullable ReservedConnection ownReserved() {
+        Reservation mine = reservation.get();
+        return mine == null ? null : mine.reserved();
     }
 
     /**
-     * Borrows a connection for a long use, such as listening for notifications. It never is the spare one. The caller
+     * Borrows a connection for a long use, such as listening for notifications. It never is the reserved one. The caller
      * reports failures to {@link SqlSession#failed}, and closes the session.
      */
     public SqlSession hold() throws SQLException {
         return inAutoCommit(connections.open(ConnectionRule.choose(connections.facts()), null, limits));
     }
 
-    /** As {@link #hold}, but the connection may be the spare one. */
+    /** As {@link #hold}, but the connection may be the reserved one. */
     SqlSession holdBriefly() throws SQLException {
         return inAutoCommit(open());
     }
@@ -254,40 +254,43 @@ public final class SqlExecutor {
 
     /** Offers the connection of a session of any executor, when that session ends. Only renewals may want it. */
     public void keep(SqlSession session) {
-        Reserved mine = reserved.get();
+        Reservation mine = reservation.get();
         if (mine != null && !mine.isExchanged()) {
-            session.keepIn(mine.spare());
+            session.keepIn(mine.reserved());
         }
     }
 
     /** Whether work of this executor can run even if callers hold all connections of the pool. */
     public boolean isIndependent() {
-        Reserved mine = reserved.get();
+        Reservation mine = reservation.get();
         return connections.source() instanceof OwnSource
-                || (mine != null && mine.spare().hasConnection());
+                || (mine != null && mine.reserved().hasConnection());
     }
 
     /**
-     * Starts to keep a spare connection, if the application's pool is known to be large enough. Call this after
+     * Starts to keep a reserved connection, if the application's pool is known to be large enough. Call this after
      * {@link SqlClient#start}. A second call does nothing.
      */
     public void reserve() {
-        if (connections.source() instanceof OwnSource || reserved.get() != null) {
+        if (connections.source() instanceof OwnSource || reservation.get() != null) {
             return;
         }
-        Optional<Reserved> spare = connections.knownPool().flatMap(this::join).or(this::withoutKeeper);
-        if (spare.isPresent() && !reserved.compareAndSet(null, spare.get())) {
-            spare.get().release().run();
+        Optional<Reservation> reserved =
+                connections.knownPool().flatMap(this::join).or(this::withoutRotator);
+        if (reserved.isPresent() && !reservation.compareAndSet(null, reserved.get())) {
+            reserved.get().release().run();
         }
     }
 
-    private Optional<Reserved> join(KnownPool pool) {
-        return connections.joinSpare(pool, use).map(share -> new Reserved(share.spare(), share.release(), true));
+    private Optional<Reservation> join(KnownPool pool) {
+        return connections
+                .joinReserved(pool, use)
+                .map(share -> new Reservation(share.reserved(), share.release(), true));
     }
 
-    private Optional<Reserved> withoutKeeper() {
+    private Optional<Reservation> withoutRotator() {
         if (use == ConnectionUse.RENEWALS) {
-            SpareConnection own = new SpareConnection();
+            ReservedConnection own = new ReservedConnection();
             AtomicInteger kept =
                     connections.account().map(PoolAccount::keptByRenewals).orElseGet(AtomicInteger::new);
             kept.incrementAndGet();
@@ -295,7 +298,7 @@ public final class SqlExecutor {
                 kept.decrementAndGet();
                 own.close();
             };
-            return Optional.of(new Reserved(own, release, false));
+            return Optional.of(new Reservation(own, release, false));
         }
         String reason = connections
                 .knownPool()
@@ -312,14 +315,14 @@ public final class SqlExecutor {
     }
 
     /**
-     * Returns the spare connection to the pool, and waits for the connections of ended steps. The executor can still be
+     * Returns the reserved connection to the pool, and waits for the connections of ended steps. The executor can still be
      * used, and {@link #reserve} called again.
      */
     public void release() {
         if (use == ConnectionUse.USER_CODE) {
             connections.returns().await();
         }
-        Reserved mine = reserved.getAndSet(null);
+        Reservation mine = reservation.getAndSet(null);
         if (mine != null) {
             connections.apart(mine.release());
         }

@@ -6,7 +6,7 @@ import io.coordkit.internal.sql.RowUpdate;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.jdbc.internal.pool.RawConnection;
-import io.coordkit.jdbc.internal.pool.SpareConnection;
+import io.coordkit.jdbc.internal.pool.ReservedConnection;
 import io.coordkit.jdbc.internal.timeout.LimitedStatements;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -29,7 +29,7 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
     private final ConnectionState state;
 
     private Health health = Health.GOOD;
-    private @Nullable SpareConnection keeper;
+    private @Nullable ReservedConnection keeper;
     private boolean isInTransaction;
     private boolean hasEnded;
     private boolean runsUserCode;
@@ -188,12 +188,12 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
         return state.cameWithAutoCommit();
     }
 
-    /** Offers the connection as a spare one when the session ends. */
-    void keepIn(SpareConnection spare) {
-        keeper = spare;
+    /** Offers the connection as a reserved one when the session ends. */
+    void keepIn(ReservedConnection reserved) {
+        keeper = reserved;
     }
 
-    /** Makes the connection go to its pool when the session ends, also if it is a spare one. */
+    /** Makes the connection go to its pool when the session ends, also if it is a reserved one. */
     public void returnToPool() {
         returnsToPool = true;
     }

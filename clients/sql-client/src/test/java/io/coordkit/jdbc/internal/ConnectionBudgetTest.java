@@ -178,7 +178,7 @@ class ConnectionBudgetTest {
         assertThat(takeAll(BudgetShare.forSteps(), 0)).isEmpty();
         Choice choice =
                 passing.get(0).run(() -> ConnectionRule.choose(executors.get(0).facts()));
-        assertThat(choice).isEqualTo(Choice.SPARE_FIRST);
+        assertThat(choice).isEqualTo(Choice.RESERVED_FIRST);
     }
 
     @Test

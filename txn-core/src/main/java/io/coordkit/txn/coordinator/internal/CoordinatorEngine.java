@@ -163,13 +163,13 @@ public final class CoordinatorEngine implements AutoCloseable {
         Optional<TxnRecord> commit = runtime.threads()
                 .askLog(() -> runtime.log().find(gid))
                 .filter(entry -> entry.state().isCommit());
-        commit.ifPresent(entry -> RepeatedGids.requireSameWork(runtime, entry, participants));
+        commit.ifPresent(entry -> DuplicateGidCheck.requireSameWork(runtime, entry, participants));
         return commit.isPresent();
     }
 
     /** Refuses a gid that another kind of transaction has committed. */
     public void requireSameKind(String gid) {
-        RepeatedGids.requireSameKind(runtime, gid);
+        DuplicateGidCheck.requireSameKind(runtime, gid);
     }
 
     /** Returns the outcome of a transaction that was already decided when the caller ran it again. */

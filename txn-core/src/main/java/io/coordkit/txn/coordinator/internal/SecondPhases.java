@@ -32,7 +32,7 @@ final class SecondPhases implements TxnOperatorView.Owner {
     private static final int MAX_GIVEN_UP = 1_000;
 
     private final CoordinatorRuntime runtime;
-    private final FinishedTransactions finished;
+    private final FinishBatchWriter finished;
     private final ConcurrentMap<String, Running> running = new ConcurrentHashMap<>();
     private final BlockingQueue<Map.Entry<String, Running>> givenUp = new ArrayBlockingQueue<>(MAX_GIVEN_UP);
 
@@ -55,7 +55,7 @@ final class SecondPhases implements TxnOperatorView.Owner {
 
     SecondPhases(CoordinatorRuntime runtime) {
         this.runtime = runtime;
-        this.finished = new FinishedTransactions(runtime);
+        this.finished = new FinishBatchWriter(runtime);
     }
 
     /**

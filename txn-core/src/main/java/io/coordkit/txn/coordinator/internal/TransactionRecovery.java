@@ -35,7 +35,7 @@ final class TransactionRecovery {
     private final CoordinatorRuntime runtime;
     private final SecondPhases phases;
     private final Purge purge;
-    private final LeftTransactions left;
+    private final UnclaimedTransactions unclaimed;
 
     /**
      * The time until which a claim without an answer may still take effect, as a time of
@@ -49,7 +49,7 @@ final class TransactionRecovery {
     TransactionRecovery(CoordinatorRuntime runtime, SecondPhases phases) {
         this.runtime = runtime;
         this.phases = phases;
-        this.left = new LeftTransactions(runtime);
+        this.unclaimed = new UnclaimedTransactions(runtime);
         this.purge = new Purge(
                 "Finished transactions",
                 runtime::nanoTime,
@@ -69,15 +69,15 @@ final class TransactionRecovery {
         boolean first = atStart;
         List<TxnRecord> claimed;
         do {
-            claimed = claiming(() -> ask.apply(
-                    () -> runtime.log().claim(runtime.membership().coordinator(), left::isWanted, CLAIMED_AT_ONCE)));
+            claimed = claiming(() -> ask.apply(() ->
+                    runtime.log().claim(runtime.membership().coordinator(), unclaimed::isWanted, CLAIMED_AT_ONCE)));
             if (first || !claimed.isEmpty()) {
                 report(claimed);
             }
             first = false;
             claimed.forEach(phases::resume);
         } while (!claimed.isEmpty()); // a short list may mean that another coordinator has claimed the others
-        left.searchEnded();
+        unclaimed.searchEnded();
     }
 
     private void report(List<TxnRecord> claimed) {
@@ -124,7 +124,7 @@ final class TransactionRecovery {
      * @return false if the transaction needs no attention
      */
     boolean retry(String gid) {
-        if (readable(gid).filter(left::lacksParticipantOf).isPresent()) {
+        if (readable(gid).filter(unclaimed::lacksParticipantOf).isPresent()) {
             return runtime.log().retry(gid, LogAccess.NOBODY).isPresent(); // another coordinator claims it
         }
         Optional<TxnRecord> claimed =

@@ -33,8 +33,8 @@ final class TransactionRunner {
     private final CoordinatorRuntime runtime;
     private final SecondPhases phases;
     private final TransactionRecovery recovery;
-    private final UnknownOutcomes unknown;
-    private final RunningCalls calls = new RunningCalls();
+    private final UnknownOutcomeResolver unknown;
+    private final RunningTransactions running = new RunningTransactions();
     private final StackTraces traces = new StackTraces();
     private final ManyBranches manyBranches = new ManyBranches();
     private final RecentAborts recentAborts;
@@ -43,7 +43,7 @@ final class TransactionRunner {
         this.runtime = runtime;
         this.phases = new SecondPhases(runtime);
         this.recovery = new TransactionRecovery(runtime, phases);
-        this.unknown = new UnknownOutcomes(runtime);
+        this.unknown = new UnknownOutcomeResolver(runtime);
         this.recentAborts = new RecentAborts(runtime::nanoTime);
     }
 
@@ -127,13 +127,13 @@ final class TransactionRunner {
     TransactionRun open(String gid, TxnStart began, int branches) {
         TransactionRun run = new TransactionRun(gid, began, this, runtime);
         recovery.began();
-        calls.enter(run.phase());
+        running.enter(run.phase());
         runtime.observer().on(new CoordEvent.TxnBegan(gid, branches));
         return run;
     }
 
     void leave(TransactionRun run) {
-        calls.leave(run.phase());
+        running.leave(run.phase());
     }
 
     /**
@@ -195,7 +195,7 @@ final class TransactionRunner {
         }
         if (!isWritten(proposal, entry) || !entry.branches().equals(proposal.branches())) {
             try {
-                RepeatedGids.requireSameWork(runtime, entry, RepeatedGids.participants(proposal.branches()));
+                DuplicateGidCheck.requireSameWork(runtime, entry, DuplicateGidCheck.participants(proposal.branches()));
             } catch (TxnException | IllegalStateException e) { // the latter if the coordinator is being closed
                 return new Outcome.Unknown<>(gid, e);
             }
@@ -269,7 +269,7 @@ final class TransactionRunner {
      * @return false if this was closed before
      */
     boolean close() {
-        if (!calls.close("the coordinator was closed", CloseDeadline.graceLeft(CLOSE_TIMEOUT))) {
+        if (!running.close("the coordinator was closed", CloseDeadline.graceLeft(CLOSE_TIMEOUT))) {
             return false;
         }
         runtime.membership().stop();

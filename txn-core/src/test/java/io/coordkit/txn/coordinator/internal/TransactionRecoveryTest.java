@@ -34,7 +34,7 @@ class TransactionRecoveryTest {
     void purge_endsLongBeforeTheNextClaim() {
         CoordinatorThreads threads = new CoordinatorThreads(time, Duration.ofMinutes(1));
         try {
-            CoordinatorRuntime runtime = UnknownOutcomesTest.runtime(fullLog(), threads);
+            CoordinatorRuntime runtime = UnknownOutcomeResolverTest.runtime(fullLog(), threads);
             TransactionRecovery recovery = new TransactionRecovery(runtime, new SecondPhases(runtime));
             for (int i = 0; i < 100_000; i++) {
                 recovery.began();
@@ -52,7 +52,7 @@ class TransactionRecoveryTest {
     void purge_withoutNewTransactions_leavesABacklogForLater() {
         CoordinatorThreads threads = new CoordinatorThreads(time, Duration.ofMinutes(1));
         try {
-            CoordinatorRuntime runtime = UnknownOutcomesTest.runtime(fullLog(), threads);
+            CoordinatorRuntime runtime = UnknownOutcomeResolverTest.runtime(fullLog(), threads);
 
             new TransactionRecovery(runtime, new SecondPhases(runtime)).purge();
 

@@ -8,7 +8,7 @@ public enum Fact {
     STEP,
     /** Own writes on their caller's thread. */
     OWN_WRITES,
-    /** The call renews locks, and has a spare connection for that alone. */
+    /** The call renews locks, and has a reserved connection for that alone. */
     RENEWAL,
     /** The call has passed the limit of its budget. So the pool's free connections are the application's. */
     BEYOND_BUDGET,
@@ -35,7 +35,7 @@ public enum Fact {
 
     /** Coordkit has opened the data source from a URL. */
     OWN_SOURCE,
-    /** The data source is no bare, known pool. So it may choose or prepare a connection for the borrowing thread. */
+    /** The data source is no bare, known pool. So it may choose or configure a connection for the borrowing thread. */
     WRAPPED,
     /** The database is a file in this process, which an interrupt would close. */
     EMBEDDED_FILE,
@@ -46,20 +46,20 @@ public enum Fact {
     POOL_EXHAUSTED,
     /** A borrower would get a connection at once. */
     POOL_HAS_IDLE,
-    /** This kind of call may use a spare connection. */
-    SPARE_RESERVED,
-    /** The spare connection exists at this moment. Another call may be using it. */
-    SPARE_CONNECTED,
+    /** This kind of call may use a reserved connection. */
+    HAS_RESERVED,
+    /** The reserved connection exists at this moment. Another call may be using it. */
+    RESERVED_CONNECTED,
 
     // Findings. Each takes I/O, and is reported by the choice that has failed because of it.
 
     /** The pool has given nothing for half a second, and may be blocked by callers that wait for Coordkit. */
     POOL_STALLED,
-    /** The database or the caller's connection shows that an unprepared connection could write for the wrong tenant. */
+    /** The database or the caller's connection shows that an unscoped connection could write for the wrong tenant. */
     SIGNS_OF_TENANTS,
     /** The connection that the data source gives to the caller may belong to an open transaction. */
     MAYBE_IN_TRANSACTION,
-    /** An unprepared connection has another URL, schema or role than the caller's. */
+    /** An unscoped connection has another URL, schema or role than the caller's. */
     OTHER_TABLES,
     /** The data source may have given the same connection twice. */
     CONNECTION_SHARED,

@@ -3,13 +3,13 @@ package io.coordkit.jdbc.internal.notify;
 import io.coordkit.jdbc.internal.ConnectionBorrower;
 import io.coordkit.jdbc.internal.pool.KnownPool;
 import io.coordkit.jdbc.internal.pool.PoolAccount;
-import io.coordkit.jdbc.internal.pool.SpareConnections;
+import io.coordkit.jdbc.internal.pool.ReservedConnections;
 import io.coordkit.jdbc.internal.source.OwnSource;
 import java.util.Optional;
 
 /**
  * Whether a pool can do without a connection that only listens for {@link Hints}. All listeners and spare connections
- * of the pool count together, within {@link SpareConnections#mostOf}. A pool that hides its load has no room, because
+ * of the pool count together, within {@link ReservedConnections#mostOf}. A pool that hides its load has no room, because
  * the listener could not tell when to give its connection back. Thread-safe.
  */
 final class ListenerRoom {
@@ -24,7 +24,7 @@ final class ListenerRoom {
 
     /** Whether the pool has room while it is idle. */
     boolean exists() {
-        return account.filter(each -> each.kept() < SpareConnections.mostOf(each.size()))
+        return account.filter(each -> each.kept() < ReservedConnections.mostOf(each.size()))
                 .isPresent();
     }
 
@@ -34,8 +34,8 @@ final class ListenerRoom {
 
     /** Whether the pool has a free connection now, also after this many further listeners have taken theirs. */
     boolean isLeftAfter(int further) {
-        return account.filter(
-                        each -> each.kept() + each.listeners().get() + further <= SpareConnections.mostOf(each.size())
+        return account.filter(each ->
+                        each.kept() + each.listeners().get() + further <= ReservedConnections.mostOf(each.size())
                                 && each.pool().inUse() + further < each.size())
                 .isPresent();
     }

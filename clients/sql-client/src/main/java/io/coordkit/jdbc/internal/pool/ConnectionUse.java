@@ -1,6 +1,6 @@
 package io.coordkit.jdbc.internal.pool;
 
-/** The kind of work. Each kind has its own spare connection, so that it never waits for another kind. */
+/** The kind of work. Each kind has its own reserved connection, so that it never waits for another kind. */
 public enum ConnectionUse {
     /** Coordkit's own statements, which are short. */
     STATEMENTS,

@@ -17,9 +17,10 @@ public final class PoolAccount implements PoolLoad {
     private static final List<WeakReference<PoolAccount>> ALL = new ArrayList<>();
 
     private final ConnectionBudget budget = new ConnectionBudget(this);
-    private final CallerTurns turns = new CallerTurns(() -> budget.limits().most());
+    private final LocalWorkLimiter localWorkLimiter =
+            new LocalWorkLimiter(() -> budget.limits().most());
 
-    /** The connections that renewals keep although the pool is too small for {@link SpareConnections}. */
+    /** The connections that renewals keep although the pool is too small for {@link ReservedConnections}. */
     private final AtomicInteger keptByRenewals = new AtomicInteger();
 
     /** The connections that listen for notifications. They go back when others need them, so they lower no budget. */
@@ -28,7 +29,7 @@ public final class PoolAccount implements PoolLoad {
     private final AtomicBoolean hasWarnedOfJta = new AtomicBoolean();
     private final KnownPool pool;
 
-    /** Set once a step has needed a connection that is prepared for its hook, which the spare one is not. */
+    /** Set once a step has needed a connection that is prepared for its hook, which the reserved one is not. */
     private volatile boolean hasHookedSteps;
 
     private PoolAccount(KnownPool pool) {
@@ -58,8 +59,8 @@ public final class PoolAccount implements PoolLoad {
         return budget;
     }
 
-    public CallerTurns turns() {
-        return turns;
+    public LocalWorkLimiter localWorkLimiter() {
+        return localWorkLimiter;
     }
 
     public AtomicInteger keptByRenewals() {
@@ -86,12 +87,12 @@ public final class PoolAccount implements PoolLoad {
 
     @Override
     public int kept() {
-        return (int) SpareConnections.uses(pool).count() + keptByRenewals.get();
+        return (int) ReservedConnections.uses(pool).count() + keptByRenewals.get();
     }
 
     @Override
     public boolean hasSpareForSteps() {
-        return !hasHookedSteps && SpareConnections.uses(pool).anyMatch(ConnectionUse.USER_CODE::equals);
+        return !hasHookedSteps && ReservedConnections.uses(pool).anyMatch(ConnectionUse.USER_CODE::equals);
     }
 
     @Override

@@ -10,10 +10,10 @@ import org.slf4j.LoggerFactory;
 /**
  * A connection as its data source has given it. It must be given back.
  *
- * @param spare where the connection goes back to; null for its pool
+ * @param reserved where the connection goes back to; null for its pool
  * @param networkTimeout the connection's own limit for an answer, in milliseconds
  */
-public record RawConnection(Connection connection, @Nullable SpareConnection spare, int networkTimeout) {
+public record RawConnection(Connection connection, @Nullable ReservedConnection reserved, int networkTimeout) {
     private static final int CHECK_SECONDS = 2;
     private static final Logger log = LoggerFactory.getLogger(RawConnection.class);
 
@@ -28,7 +28,7 @@ public record RawConnection(Connection connection, @Nullable SpareConnection spa
         }
     }
 
-    RawConnection of(SpareConnection home) {
+    RawConnection of(ReservedConnection home) {
         return new RawConnection(connection, home, networkTimeout);
     }
 
@@ -43,10 +43,10 @@ public record RawConnection(Connection connection, @Nullable SpareConnection spa
 
     /** Gives back a connection that still works. */
     public void giveBack() {
-        if (spare == null) {
+        if (reserved == null) {
             close();
         } else {
-            spare.giveBack(this);
+            reserved.giveBack(this);
         }
     }
 
@@ -56,18 +56,18 @@ public record RawConnection(Connection connection, @Nullable SpareConnection spa
      */
     public void abort() {
         try {
-            DriverConnection.abort(connection);
+            ConnectionUnwrapper.abort(connection);
             connection.createStatement().close();
         } catch (SQLException | RuntimeException e) { // drivers and pools throw both
             log.trace("A bad connection is closed", e);
         }
     }
 
-    /** Gives the connection to its pool, also if it is a spare one. */
+    /** Gives the connection to its pool, also if it is a reserved one. */
     public void discard() {
         close();
-        if (spare != null) {
-            spare.lost();
+        if (reserved != null) {
+            reserved.lost();
         }
     }
 

@@ -1,4 +1,4 @@
-/** The application's pool: its size and load, its connections, and the spare ones that Coordkit keeps. */
+/** The application's pool: its size and load, its connections, and the reserved ones that Coordkit keeps. */
 @NullMarked
 package io.coordkit.jdbc.internal.pool;
 

@@ -3,7 +3,7 @@ package io.coordkit.jdbc.internal.runner;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.sql.RowUpdate;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.jdbc.internal.ManagerConnection;
+import io.coordkit.jdbc.internal.FrameworkConnectionTimeout;
 import io.coordkit.jdbc.internal.SqlSession;
 import io.coordkit.jdbc.internal.timeout.LimitedStatements;
 import java.sql.Connection;
@@ -53,7 +53,7 @@ public final class LocalTransaction {
     }
 
     /**
-     * @param sql a {@link SqlSession}, an {@link ManagerConnection}, or plain statements in the caller's own
+     * @param sql a {@link SqlSession}, a {@link FrameworkConnectionTimeout}, or plain statements in the caller's own
      * transaction
      */
     LocalTransaction(Statements sql, String name) {

@@ -5,7 +5,7 @@ import io.coordkit.internal.budget.BudgetPermit;
 import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.jdbc.internal.ManagerConnection;
+import io.coordkit.jdbc.internal.FrameworkConnectionTimeout;
 import io.coordkit.jdbc.internal.SameDatabase;
 import io.coordkit.jdbc.internal.SqlSession;
 import io.coordkit.jdbc.internal.choice.Fact;
@@ -38,7 +38,7 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     /** The latest comes first. There is a second one if the first connection has refused to write. */
     private final Deque<LocalTransaction> attempts = new ArrayDeque<>(2);
 
-    private @Nullable ManagerConnection adopted;
+    private @Nullable FrameworkConnectionTimeout adopted;
     private @Nullable T result;
 
     /** Whether the adopted connection may be back in its pool. */
@@ -146,7 +146,7 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     public Connection adopt(Connection ofFramework) throws SQLException {
 
         requireSameDatabase(ofFramework);
-        ManagerConnection limited = runner.executor.adopt(ofFramework);
+        FrameworkConnectionTimeout limited = runner.executor.adopt(ofFramework);
         adopted = limited;
         if (!work.setting().set().isEmpty()) {
             limited.execute(work.setting().set());

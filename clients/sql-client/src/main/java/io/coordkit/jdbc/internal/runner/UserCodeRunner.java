@@ -115,7 +115,7 @@ public final class UserCodeRunner {
         }
     }
 
-    /** The executor of the transactions, for statements that may use the same spare connection. */
+    /** The executor of the transactions, for statements that may use the same reserved connection. */
     public SqlExecutor executor() {
         return executor;
     }
@@ -125,14 +125,14 @@ public final class UserCodeRunner {
         framework.requireUsable();
     }
 
-    /** Starts to keep a spare connection; see {@link SqlExecutor#reserve}. */
+    /** Starts to keep a reserved connection; see {@link SqlExecutor#reserve}. */
     public void reserve() {
         if (!framework.borrowsAsCaller()) {
             executor.reserve();
         }
     }
 
-    /** Returns the spare connection. */
+    /** Returns the reserved connection. */
     public void release() {
         executor.release();
     }

@@ -9,7 +9,7 @@ import io.coordkit.jdbc.internal.choice.Choice;
 import io.coordkit.jdbc.internal.choice.ConnectionRule;
 import io.coordkit.jdbc.internal.choice.Fact;
 import io.coordkit.jdbc.internal.choice.Facts;
-import io.coordkit.jdbc.internal.pool.DriverConnection;
+import io.coordkit.jdbc.internal.pool.ConnectionUnwrapper;
 import io.coordkit.jdbc.internal.pool.PoolAccount;
 import io.coordkit.jdbc.internal.pool.RawConnection;
 import io.coordkit.jdbc.internal.timeout.CallerDeadline;
@@ -40,7 +40,7 @@ public final class CallerConnections {
     private final boolean hasHook;
     private final CallerDeadline deadline;
 
-    /** Of the prepared connection that {@link #openUnlessInTransaction} has rejected. */
+    /** Of the caller-scoped connection that {@link #openUnlessInTransaction} has rejected. */
     private Optional<ConnectionTarget> rejected = Optional.empty();
 
     private boolean hasBegun;
@@ -79,7 +79,9 @@ public final class CallerConnections {
                 .watchdog()
                 .until(
                         deadline,
-                        pool.isEmpty() ? call : () -> pool.get().turns().run(caller::returnIdleConnections, call));
+                        pool.isEmpty()
+                                ? call
+                                : () -> pool.get().localWorkLimiter().run(caller::returnIdleConnections, call));
     }
 
     /** Call this before each transaction of the own writes, while it has no connection yet. */
@@ -98,10 +100,10 @@ public final class CallerConnections {
         return deadline.hasPassed();
     }
 
-    /** Whether the call may wait in the pool until other callers have ended, although there is a spare connection. */
+    /** Whether the call may wait in the pool until other callers have ended, although there is a reserved connection. */
     public boolean mayWaitForCallers() {
         Facts atWorst = executor.facts().and(facts()).and(Fact.SIGNS_OF_TENANTS);
-        return connections.knownPool().isPresent() && ConnectionRule.choose(atWorst) == Choice.PREPARED;
+        return connections.knownPool().isPresent() && ConnectionRule.choose(atWorst) == Choice.CALLER_SCOPED;
     }
 
     public Facts facts() {
@@ -128,32 +130,32 @@ public final class CallerConnections {
                 () -> System.nanoTime() - began > STALL.toNanos() && mayBeBlocked(), connections::fromSource);
     }
 
-    /** A pool that does not even count the spare connection cannot tell its load. */
+    /** A pool that does not even count the reserved connection cannot tell its load. */
     private boolean mayBeBlocked() {
         return executor.isIndependent() && (executor.isPoolExhausted() || executor.connectionsInUse() == 0);
     }
 
-    boolean spareFits() throws SQLException {
-        return executor.once(TenantSigns.areAbsent(connections, caller.connection()));
+    boolean reservedFits() throws SQLException {
+        return executor.once(TenantDetector.areAbsent(connections, caller.connection()));
     }
 
-    Optional<SqlSession> openSpareUnlessTenants() throws SQLException {
+    Optional<SqlSession> openReservedUnlessTenants() throws SQLException {
         caller.returnIdleConnections();
-        return openUnpreparedIf(TenantSigns.areAbsent(connections, caller.connection()));
+        return openUnpreparedIf(TenantDetector.areAbsent(connections, caller.connection()));
     }
 
     /** Gives the connection back unless it is used. */
-    Optional<SqlSession> openUnlessInTransaction(RawConnection prepared) throws SQLException {
+    Optional<SqlSession> openUnlessInTransaction(RawConnection scoped) throws SQLException {
         boolean isFree = false;
         try {
-            isFree = isFree(prepared);
-            rejected = isFree ? Optional.empty() : ConnectionTarget.find(prepared.connection());
+            isFree = isFree(scoped);
+            rejected = isFree ? Optional.empty() : ConnectionTarget.find(scoped.connection());
         } finally {
             if (!isFree) {
-                prepared.close();
+                scoped.close();
             }
         }
-        return isFree ? Optional.of(connections.prepare(prepared, limits)) : Optional.empty();
+        return isFree ? Optional.of(connections.prepare(scoped, limits)) : Optional.empty();
     }
 
     Optional<SqlSession> openIfSameTables() throws SQLException {
@@ -183,17 +185,17 @@ public final class CallerConnections {
     }
 
     /** Whether the connection certainly belongs to no transaction of the caller. */
-    private boolean isFree(RawConnection prepared) throws SQLException {
-        Connection connection = prepared.connection();
+    private boolean isFree(RawConnection scoped) throws SQLException {
+        Connection connection = scoped.connection();
         if (connection.getAutoCommit()) {
             return true;
         }
         if (!caller.isComplete()) {
             return false;
         }
-        connection.setNetworkTimeout(Runnable::run, limits.millis(prepared.networkTimeout()));
+        connection.setNetworkTimeout(Runnable::run, limits.millis(scoped.networkTimeout()));
         boolean isFree = !WrapperTransaction.holds(connection);
-        connection.setNetworkTimeout(Runnable::run, prepared.networkTimeout());
+        connection.setNetworkTimeout(Runnable::run, scoped.networkTimeout());
         return isFree;
     }
 
@@ -207,7 +209,7 @@ public final class CallerConnections {
                     deadline.borrowUnless(() -> System.nanoTime() - began > STALL.toNanos(), connections::fromSource);
             try {
                 isOwn = second.isEmpty()
-                        || DriverConnection.areDifferent(
+                        || ConnectionUnwrapper.areDifferent(
                                 first.connection(), second.get().connection());
             } finally {
                 second.ifPresent(RawConnection::close);

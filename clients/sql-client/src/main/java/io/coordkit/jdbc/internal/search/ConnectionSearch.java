@@ -37,7 +37,7 @@ public final class ConnectionSearch {
     public void onLentConnection(SqlExecutor.Work<Boolean> transaction) throws SQLException {
         executor.once(
                 this::open,
-                session -> latest == Choice.PREPARED_OR_JOINED
+                session -> latest == Choice.CALLER_SCOPED_OR_JOINED
                         ? WrapperTransaction.undoIfItFails(session, transaction)
                         : transaction.run(session));
     }
@@ -48,13 +48,13 @@ public final class ConnectionSearch {
         while (session.isEmpty()) {
             Choice choice = next();
             session = switch (choice) {
-                case POOL_DIRECTLY, POOL_BY_OTHER_THREAD, SPARE_FIRST, PREPARED_OR_JOINED ->
+                case POOL_DIRECTLY, POOL_BY_OTHER_THREAD, RESERVED_FIRST, CALLER_SCOPED_OR_JOINED ->
                     Optional.of(executor.open(choice));
-                case PREPARED -> unlessInTransaction(caller().borrow());
-                case PREPARED_UNLESS_STALLED -> unlessStalled();
-                case PREPARED_UNLESS_SHARED -> orFind(caller().openUnlessShared(), Fact.CONNECTION_SHARED);
-                case SPARE_UNLESS_TENANTS -> orFind(caller().openSpareUnlessTenants(), Fact.SIGNS_OF_TENANTS);
-                case UNPREPARED_IF_SAME_TABLES -> orFind(caller().openIfSameTables(), Fact.OTHER_TABLES);
+                case CALLER_SCOPED -> unlessInTransaction(caller().borrow());
+                case CALLER_SCOPED_UNLESS_STALLED -> unlessStalled();
+                case CALLER_SCOPED_UNLESS_SHARED -> orFind(caller().openUnlessShared(), Fact.CONNECTION_SHARED);
+                case RESERVED_UNLESS_TENANTS -> orFind(caller().openReservedUnlessTenants(), Fact.SIGNS_OF_TENANTS);
+                case UNSCOPED_IF_SAME_TABLES -> orFind(caller().openIfSameTables(), Fact.OTHER_TABLES);
                 case REFUSAL -> throw caller().refusal();
                 default -> throw unexpected(choice);
             };
@@ -63,12 +63,12 @@ public final class ConnectionSearch {
     }
 
     private Optional<SqlSession> unlessStalled() throws SQLException {
-        Optional<RawConnection> prepared = orFind(caller().borrowUnlessStalled(), Fact.POOL_STALLED);
-        return prepared.isPresent() ? unlessInTransaction(prepared.get()) : Optional.empty();
+        Optional<RawConnection> scoped = orFind(caller().borrowUnlessStalled(), Fact.POOL_STALLED);
+        return scoped.isPresent() ? unlessInTransaction(scoped.get()) : Optional.empty();
     }
 
-    private Optional<SqlSession> unlessInTransaction(RawConnection prepared) throws SQLException {
-        return orFind(caller().openUnlessInTransaction(prepared), Fact.MAYBE_IN_TRANSACTION);
+    private Optional<SqlSession> unlessInTransaction(RawConnection scoped) throws SQLException {
+        return orFind(caller().openUnlessInTransaction(scoped), Fact.MAYBE_IN_TRANSACTION);
     }
 
     /**
@@ -91,7 +91,7 @@ public final class ConnectionSearch {
                     orFind(!caller().isInTransactionOfWrapper(), Fact.MAYBE_IN_TRANSACTION) && withManager.run();
                 case WITHOUT_MANAGER -> orFind(withoutManager.run(), Fact.CODE_NEEDS_MANAGER);
                 case WITHOUT_MANAGER_UNLESS_TENANTS ->
-                    orFind(caller().spareFits(), Fact.SIGNS_OF_TENANTS)
+                    orFind(caller().reservedFits(), Fact.SIGNS_OF_TENANTS)
                             && orFind(withoutManager.run(), Fact.CODE_NEEDS_MANAGER);
                 case REFUSAL ->
                     throw new CallerConnections.WrongTables(

@@ -4,7 +4,7 @@ import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlSession;
-import io.coordkit.jdbc.internal.pool.DriverConnection;
+import io.coordkit.jdbc.internal.pool.ConnectionUnwrapper;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Savepoint;
@@ -47,7 +47,7 @@ public final class WrapperTransaction {
                 connection.rollback(start);
             } catch (SQLException gone) { // after a deadlock on MySQL, the caller's earlier writes are lost too
                 e.addSuppressed(gone);
-                DriverConnection.abort(connection);
+                ConnectionUnwrapper.abort(connection);
             }
             throw e;
         }
@@ -60,7 +60,7 @@ public final class WrapperTransaction {
     public static void enforceRollback(Connection connection) {
         try {
             if (!connection.isClosed() && !connection.getAutoCommit() && holds(connection)) {
-                DriverConnection.abort(connection);
+                ConnectionUnwrapper.abort(connection);
                 LoggerFactory.getLogger(WrapperTransaction.class)
                         .warn(
                                 "The data source has ignored the rollback of once or inTransaction, because it has a"
@@ -68,7 +68,7 @@ public final class WrapperTransaction {
                                         + " nothing of that transaction commits. Let the exception pass, and repeat the transaction");
             }
         } catch (SQLException lost) {
-            DriverConnection.abort(connection);
+            ConnectionUnwrapper.abort(connection);
         }
     }
 }

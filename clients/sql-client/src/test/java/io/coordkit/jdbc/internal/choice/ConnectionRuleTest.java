@@ -48,21 +48,21 @@ class ConnectionRuleTest {
     @Test
     void withAHookAndAWrapper_codeNeverGetsAnUnpreparedConnection() {
         assertThat(possibleChoices("STEP HOOK WRAPPED", "OWN_WRITES MANAGER_BORROWS"))
-                .containsOnly(Choice.PREPARED_OR_JOINED);
+                .containsOnly(Choice.CALLER_SCOPED_OR_JOINED);
         assertThat(possibleChoices("OWN_WRITES HOOK WRAPPED", "MANAGER_BORROWS EMBEDDED_FILE UNSEEN_JTA"))
-                .containsOnly(Choice.PREPARED, Choice.REFUSAL);
+                .containsOnly(Choice.CALLER_SCOPED, Choice.REFUSAL);
     }
 
     @Test
     void ownWritesBehindAWrapper_neverTakeTheCallersConnectionUnchecked() {
         assertThat(possibleChoices("OWN_WRITES WRAPPED", ""))
-                .doesNotContain(Choice.POOL_DIRECTLY, Choice.PREPARED_OR_JOINED, Choice.MANAGER);
+                .doesNotContain(Choice.POOL_DIRECTLY, Choice.CALLER_SCOPED_OR_JOINED, Choice.MANAGER);
     }
 
     @Test
     void onABarePool_noChoiceTakesARoundTrip() {
         assertThat(possibleChoices("SPARE_RESERVED", "WRAPPED MANAGER_BORROWS EMBEDDED_FILE UNSEEN_JTA"))
-                .containsOnly(Choice.POOL_DIRECTLY, Choice.POOL_BY_OTHER_THREAD, Choice.SPARE_FIRST);
+                .containsOnly(Choice.POOL_DIRECTLY, Choice.POOL_BY_OTHER_THREAD, Choice.RESERVED_FIRST);
     }
 
     /** These differ in the thread or in the wait, which the code cannot see from its connection. */

@@ -163,7 +163,7 @@ public final class ManagedTransactions {
         try {
             transaction.onFrameworkConnection(
                     () -> execute(ofPart, transaction, outer, false),
-                    () -> SpareAttempt.commits(this, ofPart, transaction));
+                    () -> AttemptWithoutManager.commits(this, ofPart, transaction));
         } catch (SQLException | RuntimeException e) {
             if (hasEntities && SqlFailureKind.of(e) == SqlFailureKind.CONFLICT) {
                 throw new SQLTransactionRollbackException(

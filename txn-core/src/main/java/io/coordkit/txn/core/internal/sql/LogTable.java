@@ -181,7 +181,7 @@ public final class LogTable {
         return dialect;
     }
 
-    /** Inserts a commit as the last statement of {@link OwnWrites}. Returns false after its deadline. */
+    /** Inserts a commit as the last statement of {@link LocalWorkAttempt}. Returns false after its deadline. */
     boolean insertAfterWork(Statements sql, TxnRecord commit, TxnFacts facts) throws SQLException {
         return sql.sendingFirst(role, () -> insert(sql, commit, facts, insertAfterWork));
     }

@@ -18,11 +18,11 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
- * Stores the counts of a {@link DeathCounter} for a participant of sagas. Each action and each compensation has its
+ * Stores the crash counts of a {@link DeathCounter} for a saga participant. Each action and each compensation has its
  * count in a row of its own, which the running call does not lock. A call that returns or throws resets its count. A
  * first call always runs, and so does the first one after an operator's retry. Thread-safe.
  */
-final class CountedRepeats implements DeathCounter.Counts<CountedRepeats.Counted> {
+final class SagaCrashCounts implements DeathCounter.Counts<SagaCrashCounts.Counted> {
     /** Begins the reason of the refusal. A saga that reads these words needs attention at once. */
     private static final String KILLS = "The call probably kills the participant's process";
 
@@ -36,7 +36,7 @@ final class CountedRepeats implements DeathCounter.Counts<CountedRepeats.Counted
     /** A call of an action, or else of a compensation. */
     record Counted(SagaCall call, boolean isAction) {
         private String counter() {
-            return CountedRepeats.counter(call.step(), isAction ? "act" : "compensate");
+            return SagaCrashCounts.counter(call.step(), isAction ? "act" : "compensate");
         }
 
         private List<String> key() {
@@ -49,7 +49,7 @@ final class CountedRepeats implements DeathCounter.Counts<CountedRepeats.Counted
         }
     }
 
-    CountedRepeats(SqlExecutor database, SagaGuardTable table, Threads threads) {
+    SagaCrashCounts(SqlExecutor database, SagaGuardTable table, Threads threads) {
         this.database = database;
         this.table = table;
         this.deaths = new DeathCounter<>(this, threads);
@@ -57,7 +57,7 @@ final class CountedRepeats implements DeathCounter.Counts<CountedRepeats.Counted
 
     TryReply run(Counted counted, Supplier<TryReply> work) {
         return counted.call().isRepeat()
-                ? deaths.repeat(counted, work).orElseGet(CountedRepeats::refusal)
+                ? deaths.repeat(counted, work).orElseGet(SagaCrashCounts::refusal)
                 : first(counted, work);
     }
 
@@ -156,6 +156,6 @@ final class CountedRepeats implements DeathCounter.Counts<CountedRepeats.Counted
 
     /** The value of the column {@code step} in the row with the count. */
     static String counter(String step, String operation) {
-        return operation + " " + SagaPlan.hash(step).substring(0, 32);
+        return operation + " " + RegisteredDefinition.hash(step).substring(0, 32);
     }
 }

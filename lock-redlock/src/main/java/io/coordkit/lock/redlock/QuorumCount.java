@@ -9,8 +9,10 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** Counts how many nodes have carried out a call, until it is certain whether a majority has done so. Thread-safe. */
-final class MajorityCount {
+/**
+ * Counts the nodes that have carried out a call, until it is certain whether they form a quorum. Thread-safe.
+ */
+final class QuorumCount {
     private final int nodes;
     private final int quorum;
     private final CompletableFuture<Optional<String>> verdict = new CompletableFuture<>();
@@ -19,7 +21,7 @@ final class MajorityCount {
     private int refused;
     private int unknown;
 
-    MajorityCount(int nodes) {
+    QuorumCount(int nodes) {
         this.nodes = nodes;
         this.quorum = nodes / 2 + 1;
     }

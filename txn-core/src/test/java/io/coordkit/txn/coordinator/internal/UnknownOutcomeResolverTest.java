@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
 
-class UnknownOutcomesTest {
+class UnknownOutcomeResolverTest {
     private static final Duration LONG = Duration.ofMinutes(1);
 
     /** A coordinator without participants, whose lease lasts a minute. */
@@ -56,7 +56,7 @@ class UnknownOutcomesTest {
             CompletableFuture<String> found = new CompletableFuture<>();
             TxnProposal abort = new TxnProposal(
                     "gid", Decision.abort("no answer"), log.now().plus(LONG), "first/1", List.of());
-            UnknownOutcomes.Resolution resolution = new UnknownOutcomes(runtime(log, threads))
+            UnknownOutcomeResolver.Resolution resolution = new UnknownOutcomeResolver(runtime(log, threads))
             .new Resolution(abort, entry -> {}, () -> found.complete("the outcome"));
             resolution.attempt();
             found.get(LONG.toSeconds(), TimeUnit.SECONDS);

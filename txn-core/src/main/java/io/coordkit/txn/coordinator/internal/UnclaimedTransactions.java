@@ -19,8 +19,8 @@ import org.slf4j.LoggerFactory;
  * <p>Meanwhile the known branches get the decision. That needs no claim, because a decision never changes. If no other
  * coordinator takes over, this one claims the transaction after all, and so marks it for an operator. Thread-safe.
  */
-final class LeftTransactions {
-    private static final Logger log = LoggerFactory.getLogger(LeftTransactions.class);
+final class UnclaimedTransactions {
+    private static final Logger log = LoggerFactory.getLogger(UnclaimedTransactions.class);
     private static final Duration MAX_WAIT = Duration.ofHours(1);
 
     /** Other coordinators look for abandoned transactions at each renewal of their leases. */
@@ -39,7 +39,7 @@ final class LeftTransactions {
     private record Left(long sinceNanos, SecondPhase ofKnownBranches) {}
 
     /** Waits for about as long as a participant that does not answer would be called. */
-    LeftTransactions(CoordinatorRuntime runtime) {
+    UnclaimedTransactions(CoordinatorRuntime runtime) {
         this.runtime = runtime;
         Duration attempts = runtime.retry().max().multipliedBy(runtime.maxAttempts());
         Duration least = runtime.membership().renewalInterval().multipliedBy(MIN_RENEWALS);

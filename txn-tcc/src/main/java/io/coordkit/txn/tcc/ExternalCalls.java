@@ -21,21 +21,21 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Makes the outside calls of a participant, each between two local transactions of its {@link OutsideGuard}. No
- * connection is held during an outside call. Thread-safe.
+ * Makes the external calls of a participant, each between two local transactions of its {@link ExternalCallGuard}. No
+ * connection is held during an external call. Thread-safe.
  */
-final class OutsideCalls<Q, R> {
+final class ExternalCalls<Q, R> {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
     private static final TryReply DONE = TryReply.of(new BranchReply.Done());
 
     private final String name;
     private final HookRunner hook;
     private final RowTransactions database;
-    private final OutsideGuard guard;
+    private final ExternalCallGuard guard;
     private final OutsideSteps<Q, R> steps;
     private final StepCodecs<Q, R> codecs;
     private final KeySalt salt;
-    private final OutsideTurns running;
+    private final InFlightExternalCalls running;
 
     /**
      * What the service has answered to one try.
@@ -44,14 +44,14 @@ final class OutsideCalls<Q, R> {
      */
     private record Answer<R>(TryReply reply, @Nullable R result, boolean isStorable) {}
 
-    OutsideCalls(
+    ExternalCalls(
             ParticipantRuntime runtime,
             RowTransactions database,
-            OutsideGuard guard,
+            ExternalCallGuard guard,
             OutsideSteps<Q, R> steps,
             StepCodecs<Q, R> codecs,
             KeySalt salt,
-            OutsideTurns running) {
+            InFlightExternalCalls running) {
         this.name = runtime.name();
         this.hook = runtime.client().hook();
         this.database = database;
@@ -66,12 +66,12 @@ final class OutsideCalls<Q, R> {
     TryReply reserve(BranchCall call) {
         Q request = codecs.request(call); // first, so that an unreadable request leaves no intent
         salt.requireScope(call.origin().home());
-        OutsideRow row = requireRow(call, sql -> Optional.of(guard.beforeTry(sql, call)));
+        ExternalCallRow row = requireRow(call, sql -> Optional.of(guard.beforeTry(sql, call)));
         if (!row.lacksAnswer()) {
             return row.answer().orElse(DONE);
         }
         Answer<R> answer = callTry(call, request, row);
-        OutsideRow answered = store(call, row, answer);
+        ExternalCallRow answered = store(call, row, answer);
         answered.requireNotCancelled(call);
         return answered.answer().orElse(answer.reply());
     }
@@ -82,7 +82,7 @@ final class OutsideCalls<Q, R> {
      * @throws RefusedException if the guard refuses
      */
     TryReply end(BranchCall call) {
-        Optional<OutsideRow> open = decide(call);
+        Optional<ExternalCallRow> open = decide(call);
         R unstored = null;
         if (open.isPresent() && guard.mustRepeatTry(open.get())) {
             Answer<R> answer = callTry(call, codecs.request(call), open.get());
@@ -91,17 +91,17 @@ final class OutsideCalls<Q, R> {
             open = decide(call);
         }
         if (open.isPresent()) {
-            OutsideRow row = open.get();
+            ExternalCallRow row = open.get();
             callEnd(call, row, row.answer().isPresent() ? codecs.read(call, row.result()) : unstored);
         }
         return DONE;
     }
 
-    private Optional<OutsideRow> decide(BranchCall call) {
-        return row(call, sql -> guard.beforeEnd(sql, call)).filter(OutsideRow::isOpen);
+    private Optional<ExternalCallRow> decide(BranchCall call) {
+        return row(call, sql -> guard.beforeEnd(sql, call)).filter(ExternalCallRow::isOpen);
     }
 
-    private Answer<R> callTry(BranchCall call, Q request, OutsideRow row) {
+    private Answer<R> callTry(BranchCall call, Q request, ExternalCallRow row) {
         OutsideCall outside = keyed(row.withStoredLog(call), Operation.TRY, 0);
         return outside(call, row, row.tried(), () -> {
             try {
@@ -123,12 +123,12 @@ final class OutsideCalls<Q, R> {
         }
     }
 
-    private OutsideRow store(BranchCall call, OutsideRow before, Answer<R> answer) {
+    private ExternalCallRow store(BranchCall call, ExternalCallRow before, Answer<R> answer) {
         Optional<TryReply> stored = answer.isStorable() ? Optional.of(answer.reply()) : Optional.empty();
         return requireRow(call, sql -> guard.afterTry(sql, call, before, stored));
     }
 
-    private void callEnd(BranchCall call, OutsideRow row, @Nullable R result) {
+    private void callEnd(BranchCall call, ExternalCallRow row, @Nullable R result) {
         OutsideCall outside = keyed(row.withStoredLog(call), call.operation(), row.notes().generation);
         Q request = codecs.request(call);
         outside(call, row, row.remembersSince(call.operation()), () -> {
@@ -142,7 +142,7 @@ final class OutsideCalls<Q, R> {
         requireRow(call, sql -> guard.afterEnd(sql, call, row));
     }
 
-    private <T> T outside(BranchCall call, OutsideRow row, Instant since, Callable<T> step) {
+    private <T> T outside(BranchCall call, ExternalCallRow row, Instant since, Callable<T> step) {
         return running.outside(call, row, () -> runStep(call, since, step));
     }
 
@@ -167,13 +167,13 @@ final class OutsideCalls<Q, R> {
     }
 
     /** If the row was deleted during an outside call, that call was later than anybody can check. */
-    private OutsideRow requireRow(BranchCall call, SqlExecutor.Work<Optional<OutsideRow>> work) {
+    private ExternalCallRow requireRow(BranchCall call, SqlExecutor.Work<Optional<ExternalCallRow>> work) {
         return row(call, work).orElseThrow(() -> attention(call, new BranchNotes()));
     }
 
     /** Refuses only after the commit, so that a new mark stays. */
-    private Optional<OutsideRow> row(BranchCall call, SqlExecutor.Work<Optional<OutsideRow>> work) {
-        Optional<OutsideRow> row = database.run(call, work);
+    private Optional<ExternalCallRow> row(BranchCall call, SqlExecutor.Work<Optional<ExternalCallRow>> work) {
+        Optional<ExternalCallRow> row = database.run(call, work);
         if (row.isPresent() && row.get().needsAttention()) {
             throw attention(row.get().withStoredLog(call), row.get().notes());
         }

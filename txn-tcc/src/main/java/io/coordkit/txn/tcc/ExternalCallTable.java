@@ -14,11 +14,11 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The SQL statements on the table of outside calls. It has all columns of the guard table, so {@link TccGuardTable} and
+ * The SQL statements on the table of external calls. It has all columns of the guard table, so {@link TccGuardTable} and
  * {@link ReservationTable} work on it too. This class has the statements on its further columns. All of them run in a
  * transaction.
  */
-final class OutsideTable {
+final class ExternalCallTable {
     static final String NAME = "coordkit_tcc_outside";
 
     // The values of the column answer.
@@ -33,7 +33,7 @@ final class OutsideTable {
     private final String now;
     private final String participant;
 
-    OutsideTable(TccGuardColumns layout, String participant) {
+    ExternalCallTable(TccGuardColumns layout, String participant) {
         this.layout = layout;
         this.table = layout.table();
         this.now = layout.dialect().nowMillis();
@@ -41,7 +41,7 @@ final class OutsideTable {
     }
 
     /** Reads the branch's row, and locks it until the transaction ends. */
-    Optional<OutsideRow> find(Statements sql, BranchCall call) throws SQLException {
+    Optional<ExternalCallRow> find(Statements sql, BranchCall call) throws SQLException {
         return sql.first(
                 row -> row(row, call),
                 "SELECT " + TccGuardRow.columns(layout) + ", answer, result, refusal, decision,"
@@ -52,7 +52,7 @@ final class OutsideTable {
     }
 
     /** Reads a row that this transaction has inserted or locked. */
-    OutsideRow existing(Statements sql, BranchCall call) throws SQLException {
+    ExternalCallRow existing(Statements sql, BranchCall call) throws SQLException {
         return find(sql, call).orElseThrow(() -> new IllegalStateException("the row of " + call + " vanished"));
     }
 
@@ -95,8 +95,8 @@ final class OutsideTable {
         sql.update("UPDATE " + table + " SET " + change + TccGuardTable.ONE, value, call.gid(), call.branch());
     }
 
-    private OutsideRow row(ResultSet row, BranchCall call) throws SQLException {
-        return new OutsideRow(
+    private ExternalCallRow row(ResultSet row, BranchCall call) throws SQLException {
+        return new ExternalCallRow(
                 TccGuardRow.of(row, layout, call, participant),
                 answer(row),
                 decision(row),

@@ -10,13 +10,13 @@ import java.util.List;
 import java.util.UUID;
 
 /**
- * A registered definition.
+ * A saga definition that this process has registered, with what the engine derives from it.
  *
- * @param key a hash of name, version and steps. A process runs only sagas with its keys. So it leaves a saga alone if
- *     its steps were changed without a new version
+ * @param key a hash of name, version and steps, stored in the column {@code plan}. A process runs only sagas whose key
+ *     it has registered. So it leaves a saga alone if its steps were changed without a new version
  * @param pools the pool of each step
  */
-record SagaPlan<I>(Saga<I> saga, String key, StepList steps, List<StepPool> pools) {
+record RegisteredDefinition<I>(Saga<I> saga, String key, StepList steps, List<StepPool> pools) {
 
     static String keyOf(Saga<?> saga, StepList steps) {
         return hash(saga.name() + " " + saga.version() + " " + steps.text(StepNotes.NONE))
@@ -25,9 +25,9 @@ record SagaPlan<I>(Saga<I> saga, String key, StepList steps, List<StepPool> pool
 
     /**
      * The key under which a saga is stored while its notes change its calls. Processes of the third release do not know
-     * this key, and so leave the saga alone. The twin of a twin is the original key.
+     * this key, and so leave the saga alone. Inverting twice gives the original key.
      */
-    static String twin(String key) {
+    static String invertedKey(String key) {
         return HexFormat.of().toHexDigits(~HexFormat.fromHexDigitsToLong(key));
     }
 

@@ -14,31 +14,31 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Exchanges a spare connection for another one of its pool, every second. So the pool can check and retire connections
+ * Exchanges a reserved connection for another one of its pool, every second. So the pool can check and retire connections
  * as usual, and reports no leak. While the pool is exhausted, the connection stays, and is only checked.
  */
-public final class SpareKeeper {
+public final class ReservedConnectionRotator {
     /** Shorter than the least time after which HikariCP reports a leak. */
     private static final Duration PAUSE = Duration.ofSeconds(1);
 
-    private static final Logger log = LoggerFactory.getLogger(SpareKeeper.class);
+    private static final Logger log = LoggerFactory.getLogger(ReservedConnectionRotator.class);
 
-    private final SpareConnection spare = new SpareConnection();
+    private final ReservedConnection reserved = new ReservedConnection();
     private final DataSource source;
     private final KnownPool pool;
     private final BackgroundLoop loop;
     private final CompletableFuture<Void> firstAttempt = new CompletableFuture<>();
 
-    /** @param onEnd called when this keeper or the application's pool is closed */
-    SpareKeeper(DataSource source, KnownPool pool, Threads threads, Runnable onEnd) {
+    /** @param onEnd called when this rotator or the application's pool is closed */
+    ReservedConnectionRotator(DataSource source, KnownPool pool, Threads threads, Runnable onEnd) {
         this.source = source;
         this.pool = pool;
         this.loop = new BackgroundLoop(
                 threads, "coordkit-sql-spare", "The spare connection could not be exchanged", PAUSE, () -> keep(onEnd));
     }
 
-    public SpareConnection spare() {
-        return spare;
+    public ReservedConnection reserved() {
+        return reserved;
     }
 
     public KnownPool pool() {
@@ -65,9 +65,9 @@ public final class SpareKeeper {
     }
 
     private void keep(Runnable onEnd) {
-        if (spare.isClosed() || pool.isClosed()) {
+        if (reserved.isClosed() || pool.isClosed()) {
             loop.stop();
-            spare.close();
+            reserved.close();
             onEnd.run();
         } else {
             exchange();
@@ -77,13 +77,13 @@ public final class SpareKeeper {
 
     private void exchange() {
         try {
-            if (pool.isExhausted() && spare.hasConnection()) {
-                RawConnection checked = spare.take();
+            if (pool.isExhausted() && reserved.hasConnection()) {
+                RawConnection checked = reserved.take();
                 if (checked != null) {
                     checked.giveBack();
                 }
             } else {
-                spare.exchangeFor(RawConnection.from(source));
+                reserved.exchangeFor(RawConnection.from(source));
             }
         } catch (SQLException | RuntimeException e) { // pools throw both
             log.debug("The pool gave no spare connection; next attempt in {}", LogText.duration(PAUSE), e);
@@ -91,7 +91,7 @@ public final class SpareKeeper {
     }
 
     void close() {
-        spare.close();
+        reserved.close();
         loop.wakeIn(Duration.ZERO);
     }
 }

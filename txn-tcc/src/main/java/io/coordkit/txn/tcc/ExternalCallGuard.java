@@ -16,8 +16,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * Decides whether an outside call is made, and stores what it has done. Each method is one local transaction, which
- * runs before or after the outside call. It returns the row as it is then. After a {@link RefusedException}, the caller
+ * Decides whether an external call is made, and stores what it has done. Each method is one local transaction, which
+ * runs before or after the external call. It returns the row as it is then. After a {@link RefusedException}, the caller
  * must roll back. Thread-safe.
  *
  * <h2>The row</h2>
@@ -25,7 +25,7 @@ import java.util.Optional;
  * A row gets these facts in this order, and none of them changes later:
  *
  * <ol>
- *   <li>The <b>intent</b>, before the first outside call. So a cancel that finds no row needs no outside call.
+ *   <li>The <b>intent</b>, before the first external call. So a cancel that finds no row needs no external call.
  *   <li>The <b>answer</b> to the try. If several calls get one, the first that is stored counts.
  *   <li>The <b>decision</b>, before the first call of the confirm or the cancel. The opposite call is refused from then
  *       on. A cancel may be decided before the answer is known.
@@ -34,7 +34,7 @@ import java.util.Optional;
  *
  * <h2>Forgotten keys</h2>
  *
- * No lock and no time limit can stop the call of a paused process. Only the service can, and only while it remembers the
+ * No lock and no timeout can stop the call of a paused process. Only the service can, and only while it remembers the
  * key. So the age of the key is checked before each call, and again after it. If the key is too old, the row is marked
  * as in doubt. It then refuses all calls, and is never deleted, until an operator has checked the service.
  *
@@ -43,16 +43,20 @@ import java.util.Optional;
  * An operator's stop cannot hold back a call that has begun either. If that call succeeds before the settling, the row
  * gets a new revision, so the settling is refused. If it succeeds afterwards, the row is marked again.
  */
-final class OutsideGuard {
+final class ExternalCallGuard {
     private final TccGuardTable rows;
-    private final OutsideTable table;
+    private final ExternalCallTable table;
     private final NotesTable notes;
     private final StepCodecs<?, ?> codecs;
     private final KeyGuarantee guarantee;
 
     /** @param rows works on the same table */
-    OutsideGuard(
-            TccGuardTable rows, OutsideTable table, NotesTable notes, StepCodecs<?, ?> codecs, KeyGuarantee guarantee) {
+    ExternalCallGuard(
+            TccGuardTable rows,
+            ExternalCallTable table,
+            NotesTable notes,
+            StepCodecs<?, ?> codecs,
+            KeyGuarantee guarantee) {
         this.rows = rows;
         this.table = table;
         this.notes = notes;
@@ -61,8 +65,8 @@ final class OutsideGuard {
     }
 
     /** Stores the intent. The outside call must be made if the returned row lacks an answer. */
-    OutsideRow beforeTry(Statements sql, BranchCall call) throws SQLException {
-        OutsideRow row = rows.insert(sql, call, State.TRIED) ? null : table.existing(sql, call);
+    ExternalCallRow beforeTry(Statements sql, BranchCall call) throws SQLException {
+        ExternalCallRow row = rows.insert(sql, call, State.TRIED) ? null : table.existing(sql, call);
         if (row == null || row.guard().isNew()) {
             // The service may answer with the reservation of the deleted row. Its cancel could then undo a commit.
             if (rows.mayBeDeleted(sql, call)) {
@@ -87,9 +91,9 @@ final class OutsideGuard {
      * @param answer empty if the result cannot be stored, although the service has reserved something
      * @return empty if the row has been deleted
      */
-    Optional<OutsideRow> afterTry(Statements sql, BranchCall call, OutsideRow before, Optional<TryReply> answer)
-            throws SQLException {
-        OutsideRow row = table.find(sql, call).orElse(null);
+    Optional<ExternalCallRow> afterTry(
+            Statements sql, BranchCall call, ExternalCallRow before, Optional<TryReply> answer) throws SQLException {
+        ExternalCallRow row = table.find(sql, call).orElse(null);
         if (row == null) {
             return Optional.empty();
         }
@@ -112,12 +116,12 @@ final class OutsideGuard {
      *
      * @return empty if no try is known
      */
-    Optional<OutsideRow> beforeEnd(Statements sql, BranchCall call) throws SQLException {
+    Optional<ExternalCallRow> beforeEnd(Statements sql, BranchCall call) throws SQLException {
         State end = State.after(call.operation());
         if (end == State.CANCELLED && rows.insert(sql, call, end)) {
             return Optional.empty();
         }
-        OutsideRow row = table.find(sql, call).orElse(null);
+        ExternalCallRow row = table.find(sql, call).orElse(null);
         if (row == null) {
             TccGuard.requireDeleted(rows, sql, call);
             return Optional.empty();
@@ -136,7 +140,7 @@ final class OutsideGuard {
                 row.isOpen() ? requireRemembered(sql, call, row, row.remembersSince(call.operation())) : row);
     }
 
-    private static void requireFit(BranchCall call, OutsideRow row) {
+    private static void requireFit(BranchCall call, ExternalCallRow row) {
         boolean confirms = call.operation() == Operation.CONFIRM;
         if (row.isBoundFor(confirms ? State.CANCELLED : State.CONFIRMED)) {
             throw new RefusedException(
@@ -152,8 +156,8 @@ final class OutsideGuard {
      *
      * @return empty if the row has been deleted
      */
-    Optional<OutsideRow> afterFailure(Statements sql, BranchCall call, Instant since) throws SQLException {
-        Optional<OutsideRow> row = table.find(sql, call);
+    Optional<ExternalCallRow> afterFailure(Statements sql, BranchCall call, Instant since) throws SQLException {
+        Optional<ExternalCallRow> row = table.find(sql, call);
         return row.isEmpty() ? row : Optional.of(requireRemembered(sql, call, row.get(), since));
     }
 
@@ -163,8 +167,8 @@ final class OutsideGuard {
      * @param before the row as it was before the outside call
      * @return empty if the row has been deleted
      */
-    Optional<OutsideRow> afterEnd(Statements sql, BranchCall call, OutsideRow before) throws SQLException {
-        OutsideRow row = table.find(sql, call).orElse(null);
+    Optional<ExternalCallRow> afterEnd(Statements sql, BranchCall call, ExternalCallRow before) throws SQLException {
+        ExternalCallRow row = table.find(sql, call).orElse(null);
         if (row == null) {
             return Optional.empty();
         }
@@ -176,8 +180,8 @@ final class OutsideGuard {
         return Optional.of(row);
     }
 
-    private OutsideRow noteIfLate(
-            Statements sql, BranchCall call, Operation succeeded, OutsideRow before, OutsideRow row)
+    private ExternalCallRow noteIfLate(
+            Statements sql, BranchCall call, Operation succeeded, ExternalCallRow before, ExternalCallRow row)
             throws SQLException {
         boolean isSettled = row.notes().settlements != before.notes().settlements;
         if (!isSettled && !row.needsAttention()) {
@@ -188,7 +192,7 @@ final class OutsideGuard {
     }
 
     /** Also checks an answer that an operator has given, before any vote depends on it. Tools have no codecs. */
-    private OutsideRow admit(Statements sql, BranchCall call, OutsideRow row) throws SQLException {
+    private ExternalCallRow admit(Statements sql, BranchCall call, ExternalCallRow row) throws SQLException {
         row.admit(call);
         if (!row.isOpen() || !row.notes().isUnchecked) {
             return row;
@@ -204,7 +208,7 @@ final class OutsideGuard {
         return mark(sql, call, row, Stop.UNUSABLE_RESULT);
     }
 
-    private void write(Statements sql, BranchCall call, OutsideRow row, State state) throws SQLException {
+    private void write(Statements sql, BranchCall call, ExternalCallRow row, State state) throws SQLException {
         rows.write(sql, row.withStoredLog(call), state);
         if (row.notes().mustBeRead()) { // restores the code that keeps earlier releases away
             notes.store(sql, BranchKey.of(call), state, row.notes());
@@ -212,23 +216,23 @@ final class OutsideGuard {
     }
 
     /** Whether a cancel must repeat the try first. */
-    boolean mustRepeatTry(OutsideRow row) {
+    boolean mustRepeatTry(ExternalCallRow row) {
         return guarantee.isAnswerRepeated() && row.lacksAnswer();
     }
 
     /** A service that only remembers cancels may still accept a late try after it has refused another one. */
-    private boolean needsNoCancel(OutsideRow row) {
+    private boolean needsNoCancel(ExternalCallRow row) {
         return guarantee.isAnswerRepeated() && row.isRefused();
     }
 
-    private OutsideRow requireRemembered(Statements sql, BranchCall call, OutsideRow row, Instant since)
+    private ExternalCallRow requireRemembered(Statements sql, BranchCall call, ExternalCallRow row, Instant since)
             throws SQLException {
         return Duration.between(since, row.now()).compareTo(guarantee.memory()) < 0
                 ? row
                 : mark(sql, call, row, Stop.DOUBT);
     }
 
-    private OutsideRow mark(Statements sql, BranchCall call, OutsideRow row, Stop cause) throws SQLException {
+    private ExternalCallRow mark(Statements sql, BranchCall call, ExternalCallRow row, Stop cause) throws SQLException {
         row.notes().stopFor(cause);
         notes.store(sql, BranchKey.of(call), row.guard().state().stopped(), row.notes());
         return table.existing(sql, call);

@@ -12,20 +12,20 @@ import javax.sql.DataSource;
  * leave the application at least half of its pool, and at least four connections. So the list is static: clients that
  * share a pool share nothing else. Thread-safe.
  */
-public final class SpareConnections {
+public final class ReservedConnections {
     private static final int LEAST_LEFT = 4;
 
     /** Changed only under its own monitor. */
     private static final List<Entry> ALL = new CopyOnWriteArrayList<>();
 
-    private SpareConnections() {}
+    private ReservedConnections() {}
 
     private static final class Entry {
         final DataSource source;
         final Object kit;
         final KnownPool pool;
         final ConnectionUse use;
-        final SpareKeeper keeper;
+        final ReservedConnectionRotator rotator;
         int users;
 
         Entry(DataSource source, Object kit, Threads threads, KnownPool pool, ConnectionUse use) {
@@ -33,7 +33,7 @@ public final class SpareConnections {
             this.kit = kit;
             this.pool = pool;
             this.use = use;
-            this.keeper = new SpareKeeper(source, pool, threads, () -> remove(this));
+            this.rotator = new ReservedConnectionRotator(source, pool, threads, () -> remove(this));
         }
 
         /** A wrapper may have prepared the connection for the tenant of one kit. */
@@ -45,10 +45,10 @@ public final class SpareConnections {
         }
     }
 
-    /** One use of a spare connection. Call {@code release} once, to end it. */
-    public record Share(SpareConnection spare, Runnable release) {}
+    /** One use of a reserved connection. Call {@code release} once, to end it. */
+    public record Share(ReservedConnection reserved, Runnable release) {}
 
-    /** Starts to use a spare connection of the pool. Empty if the pool is too small for another one. */
+    /** Starts to use a reserved connection of the pool. Empty if the pool is too small for another one. */
     public static Optional<Share> join(
             DataSource source, Object kit, Threads threads, KnownPool pool, ConnectionUse use) {
         int size = pool.size();
@@ -61,11 +61,11 @@ public final class SpareConnections {
             entry = shared.orElseGet(() -> new Entry(source, kit, threads, pool, use));
             if (entry.users++ == 0) {
                 ALL.add(entry);
-                entry.keeper.start();
+                entry.rotator.start();
             }
         }
-        entry.keeper.awaitFirst();
-        return Optional.of(new Share(entry.keeper.spare(), () -> leave(entry)));
+        entry.rotator.awaitFirst();
+        return Optional.of(new Share(entry.rotator.reserved(), () -> leave(entry)));
     }
 
     /** How many connections Coordkit may keep of a pool of this size. */
@@ -73,16 +73,16 @@ public final class SpareConnections {
         return size - Math.max(LEAST_LEFT, (size + 1) / 2);
     }
 
-    /** Finds the spare connection for statements without joining it, so it may end at any time. */
-    public static Optional<SpareKeeper> forStatements(DataSource source, Object kit) {
-        return find(source, kit, ConnectionUse.STATEMENTS).map(entry -> entry.keeper);
+    /** Finds the reserved connection for statements without joining it, so it may end at any time. */
+    public static Optional<ReservedConnectionRotator> forStatements(DataSource source, Object kit) {
+        return find(source, kit, ConnectionUse.STATEMENTS).map(entry -> entry.rotator);
     }
 
     private static Optional<Entry> find(DataSource source, Object kit, ConnectionUse use) {
         return ALL.stream().filter(each -> each.serves(source, kit, use)).findFirst();
     }
 
-    /** The use of each spare connection of the pool. */
+    /** The use of each reserved connection of the pool. */
     static Stream<ConnectionUse> uses(KnownPool pool) {
         return ALL.stream()
                 .filter(each -> each.pool.identity() == pool.identity())
@@ -96,7 +96,7 @@ public final class SpareConnections {
             }
             ALL.remove(entry);
         }
-        entry.keeper.close();
+        entry.rotator.close();
     }
 
     private static void remove(Entry entry) {

@@ -21,11 +21,11 @@ import org.jdbi.v3.core.transaction.TransactionIsolationLevel;
 import org.jspecify.annotations.Nullable;
 
 /** The rules of all participants, for one that calls an outside service. */
-abstract class OutsideGuardCases extends ParticipantContract {
+abstract class ExternalCallGuardCases extends ParticipantContract {
     private final Service service = new Service();
     private final boolean remembersCancels;
 
-    OutsideGuardCases(boolean remembersCancels) {
+    ExternalCallGuardCases(boolean remembersCancels) {
         this.remembersCancels = remembersCancels;
     }
 

@@ -12,7 +12,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * The runs of transactions that have begun and have no outcome yet. After {@link #close}, new runs are refused.
  * Thread-safe.
  */
-final class RunningCalls {
+final class RunningTransactions {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition left = lock.newCondition();
     private final Set<FirstPhase> running = new HashSet<>();

@@ -23,14 +23,14 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds the outcome of transactions if the log has not answered when the decision was written. Reads the transaction's
- * entry, because the decision may be stored. If there is no entry, proposes to abort. Repeats both until the log
+ * entry, because the decision may be stored. If there is no entry, proposes to abort. Retries both until the log
  * answers.
  *
  * <p>While the log does not answer, no such requests are sent. Thousands of them would delay the renewal of the lease.
  * When the log answers again, all are sent at once, before new transactions are accepted. Thread-safe.
  */
-final class UnknownOutcomes {
-    private static final Logger log = LoggerFactory.getLogger(UnknownOutcomes.class);
+final class UnknownOutcomeResolver {
+    private static final Logger log = LoggerFactory.getLogger(UnknownOutcomeResolver.class);
 
     /** How long a new transaction waits until the unknown outcomes are resolved. */
     private static final Duration CALLER_WAIT = Duration.ofSeconds(1);
@@ -47,7 +47,7 @@ final class UnknownOutcomes {
     /** Completes when one attempt was made for each outcome that the latest outage of the log has left unknown. */
     private volatile CompletableFuture<Void> firstAttempts = CompletableFuture.completedFuture(null);
 
-    UnknownOutcomes(CoordinatorRuntime runtime) {
+    UnknownOutcomeResolver(CoordinatorRuntime runtime) {
         this.runtime = runtime;
     }
 

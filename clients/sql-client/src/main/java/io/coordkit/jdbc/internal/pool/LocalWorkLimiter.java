@@ -7,10 +7,10 @@ import java.util.function.IntSupplier;
 import java.util.function.Supplier;
 
 /**
- * Keeps own writes that may need a second connection from taking a whole pool. For example, they read a lazy relation of
- * an entity that their request has loaded. If each held one connection and waited for another, none could end. Thread-safe.
+ * Limits how many threads run local work that may need a second connection, for example to load a lazy relation of the
+ * request's entity. If each held one connection of the pool and waited for another, they would deadlock. Thread-safe.
  */
-public final class CallerTurns {
+public final class LocalWorkLimiter {
     private final IntSupplier limit;
     private final ReentrantLock lock = new ReentrantLock(true);
     private final Condition freed = lock.newCondition();
@@ -18,7 +18,7 @@ public final class CallerTurns {
     /** Guarded by the lock. */
     private int running;
 
-    CallerTurns(IntSupplier limit) {
+    LocalWorkLimiter(IntSupplier limit) {
         this.limit = limit;
     }
 

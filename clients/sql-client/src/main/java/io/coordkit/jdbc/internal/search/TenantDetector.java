@@ -12,7 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Searches for signs that the spare connection cannot replace one that is prepared for the caller. Stateless.
+ * Searches for signs that the reserved connection cannot replace a caller-scoped one. Stateless.
  *
  * <p>If the caller has a connection, both must have the same URL, schema and role, and equal values in all session
  * variables that the database reads. Otherwise no other schema may have tables, no router may lead the caller to another
@@ -20,33 +20,33 @@ import java.util.Optional;
  *
  * <p>To find the variables that the database reads, the query searches the triggers and routines that the account can
  * see. On PostgreSQL, it also searches policies, views and column defaults. On MySQL and MariaDB, an account without the
- * right {@code TRIGGER} sees no triggers, so each user variable on the spare connection counts as read. MySQL shows
+ * right {@code TRIGGER} sees no triggers, so each user variable on the reserved connection counts as read. MySQL shows
  * these variables only to an account that may read {@code performance_schema.user_variables_by_thread}.
  */
-final class TenantSigns {
-    private TenantSigns() {}
+final class TenantDetector {
+    private TenantDetector() {}
 
     /**
-     * Returns a query for the spare connection, which is true if it finds no sign.
+     * Returns a query for the reserved connection, which is true if it finds no sign.
      *
      * @param ofCaller shows what the wrapper would do. Without that connection, only the database can tell
      */
     static SqlExecutor.Work<Boolean> areAbsent(ConnectionBorrower connections, Optional<Connection> ofCaller)
             throws SQLException {
         if (ofCaller.isEmpty()) {
-            return spare -> isRoutedToSamePool(connections)
-                    && !spare.dialect().hasOtherSchemas(spare)
-                    && spare.dialect().sessionReads(spare).isEmpty();
+            return reserved -> isRoutedToSamePool(connections)
+                    && !reserved.dialect().hasOtherSchemas(reserved)
+                    && reserved.dialect().sessionReads(reserved).isEmpty();
         }
 
         Statements held = Statements.on(ofCaller.get());
         ConnectionTarget wanted = ConnectionTarget.of(held);
-        return spare -> {
-            if (!wanted.equals(ConnectionTarget.of(spare))) {
+        return reserved -> {
+            if (!wanted.equals(ConnectionTarget.of(reserved))) {
                 return false;
             }
-            List<String> reads = spare.dialect().sessionReads(spare);
-            return reads.isEmpty() || values(held, reads).equals(values(spare, reads));
+            List<String> reads = reserved.dialect().sessionReads(reserved);
+            return reads.isEmpty() || values(held, reads).equals(values(reserved, reads));
         };
     }
 

@@ -23,13 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts the repeats of confirms and cancels that fail, and stores the counts of a {@link DeathCounter} for them.
+ * Counts the retries of confirms and cancels that fail, and stores the counts of a {@link DeathCounter} for them.
  *
- * <p>Before a repeat runs, the process commits its id to the branch's notes. It removes the id if the repeat returns
- * without ending the branch. The ids of {@link ClosedProcesses} are removed by the next repeat. With too many other
+ * <p>Before a retry runs, the process commits its id to the branch's notes. It removes the id if the retry returns
+ * without ending the branch. The ids of {@link ClosedProcesses} are removed by the next retry. With too many other
  * ids, the branch is stopped. If one of these calls returns after all, it continues. Thread-safe.
  */
-final class RepeatedEnds implements DeathCounter.Counts<BranchCall> {
+final class ConfirmCancelRetries implements DeathCounter.Counts<BranchCall> {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
 
     private final String process = UUID.randomUUID().toString();
@@ -40,7 +40,8 @@ final class RepeatedEnds implements DeathCounter.Counts<BranchCall> {
     private final ClosedProcesses closes;
     private final DeathCounter<BranchCall> deaths;
 
-    RepeatedEnds(ParticipantRuntime runtime, RowTransactions database, TccGuardColumns layout, ClosedProcesses closes) {
+    ConfirmCancelRetries(
+            ParticipantRuntime runtime, RowTransactions database, TccGuardColumns layout, ClosedProcesses closes) {
         this.database = database;
         this.layout = layout;
         this.rows = new TccGuardTable(layout, runtime.name(), runtime.ttl(), runtime.retention());

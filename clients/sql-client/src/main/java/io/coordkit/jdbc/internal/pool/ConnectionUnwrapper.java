@@ -9,14 +9,14 @@ import java.util.Optional;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Reaches the driver's connection behind that of a pool. Stateless. */
-public final class DriverConnection {
+/** Unwraps a pooled connection to the driver's own, in order to abort or compare it. Stateless. */
+public final class ConnectionUnwrapper {
     private static final List<String> DRIVERS =
             List.of("org.postgresql.PGConnection", "com.mysql.cj.jdbc.JdbcConnection");
     private static final int MOST_WRAPPERS = 8;
-    private static final Logger log = LoggerFactory.getLogger(DriverConnection.class);
+    private static final Logger log = LoggerFactory.getLogger(ConnectionUnwrapper.class);
 
-    private DriverConnection() {}
+    private ConnectionUnwrapper() {}
 
     /**
      * Ends the connection to the server. The caller still closes the pool's connection. Agroal 2.8 and 3.0 must not see

@@ -9,8 +9,8 @@ import io.agroal.api.AgroalDataSource;
 import io.agroal.api.configuration.supplier.AgroalDataSourceConfigurationSupplier;
 import io.coordkit.jdbc.internal.TestDatabase.Kind;
 import io.coordkit.jdbc.internal.choice.Fact;
+import io.coordkit.jdbc.internal.pool.ConnectionUnwrapper;
 import io.coordkit.jdbc.internal.pool.ConnectionUse;
-import io.coordkit.jdbc.internal.pool.DriverConnection;
 import io.coordkit.jdbc.internal.pool.RawConnection;
 import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.testkit.Patiently;
@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Callers may hold all connections of the pool while they wait for Coordkit. */
 @Tag("slow")
-class SpareConnectionsTest {
+class ReservedConnectionsTest {
     private static final SqlExecutor.Work<Integer> WRITE = sql -> sql.update("UPDATE t SET n = n + 1");
 
     private final List<AutoCloseable> opened = new ArrayList<>();
@@ -173,7 +173,7 @@ class SpareConnectionsTest {
         // As Spring's wrappers do, this one unwraps to itself.
         Connection wrapper = new DelegatingConnection<>(ofPool);
 
-        DriverConnection.abort(wrapper);
+        ConnectionUnwrapper.abort(wrapper);
         ofPool.close();
 
         assertThat(((AgroalDataSource) pool).getMetrics().activeCount()).isZero();
@@ -249,7 +249,7 @@ class SpareConnectionsTest {
 
     /** A pool reports a connection that stays away as a leak, and cannot retire it. */
     @Test
-    void spareConnection_isExchanged() throws Exception {
+    void reservedConnection_isExchanged() throws Exception {
         TestDatabase database = TestDatabase.of(Kind.POSTGRESQL);
         HikariDataSource pool = closeLater(database.hikari(5));
         reserved(pool, ConnectionUse.STATEMENTS);

@@ -6,11 +6,11 @@ import java.util.Collections;
 import java.util.List;
 
 /**
- * The time limits of deliveries. A return after the interrupt acknowledges nothing, because the destination may have
- * given up. So a slow destination can succeed only if the repeat gets more time. The stored error names the limit that
- * was exceeded, in the same words in all versions, and any process continues from there.
+ * The timeouts of deliveries. A return after the interrupt acknowledges nothing, because the destination may have given
+ * up. So a slow destination can succeed only if the retry gets a longer timeout. The stored error names the timeout
+ * that was exceeded, in the same words in all versions, and any process continues from there.
  */
-record DeliveryTimeLimits(Duration first) {
+record DeliveryTimeouts(Duration first) {
     private static final int MOST_TIMES = 8;
     private static final String TIMEOUT = "No answer within ";
 

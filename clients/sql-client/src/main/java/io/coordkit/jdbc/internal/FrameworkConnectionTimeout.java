@@ -17,11 +17,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The time limit on a connection that a framework has borrowed. Some statements bypass Coordkit there. The driver stops
- * waiting for those at the limit, and closes the connection. Not thread-safe.
+ * Enforces the statement timeout on a connection that Spring or JTA has borrowed. Some statements bypass Coordkit
+ * there. For those, the driver's network timeout ends the wait, and the driver closes the connection. Not thread-safe.
  */
-public final class ManagerConnection extends LimitedStatements {
-    private static final Logger log = LoggerFactory.getLogger(ManagerConnection.class);
+public final class FrameworkConnectionTimeout extends LimitedStatements {
+    private static final Logger log = LoggerFactory.getLogger(FrameworkConnectionTimeout.class);
 
     private final Duration limitBefore;
     private final SqlExecutor executor;
@@ -31,17 +31,17 @@ public final class ManagerConnection extends LimitedStatements {
     /** A cancel must not reach a connection that is back in its pool. The code may have lost another one. */
     private boolean isLost;
 
-    private ManagerConnection(Connection connection, Dialect dialect, int millisBefore, SqlExecutor executor) {
+    private FrameworkConnectionTimeout(Connection connection, Dialect dialect, int millisBefore, SqlExecutor executor) {
         super(connection, dialect, Duration.ofMillis(executor.limits().millis(millisBefore)));
         this.limitBefore = Duration.ofMillis(millisBefore);
         this.executor = executor;
     }
 
-    static ManagerConnection of(
+    static FrameworkConnectionTimeout of(
             Connection connection, Dialect dialect, StatementSetting freshReads, SqlExecutor executor)
             throws SQLException {
-        ManagerConnection adopted =
-                new ManagerConnection(connection, dialect, connection.getNetworkTimeout(), executor);
+        FrameworkConnectionTimeout adopted =
+                new FrameworkConnectionTimeout(connection, dialect, connection.getNetworkTimeout(), executor);
         adopted.cancel = dialect.cancelAfterLoss(connection);
         adopted.waitForAnswers(adopted.answerLimit());
         if (!freshReads.equals(StatementSetting.NONE)) {

@@ -10,11 +10,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Tells the repeat of a committed transaction from other work under the same gid. A repeat may have other requests and
+ * Tells the retry of a committed transaction from other work that reuses its gid. A retry may have other requests and
  * more or fewer branches. But it has the same kind, and it shares a participant with the commit if both have branches.
  */
-final class RepeatedGids {
-    private RepeatedGids() {}
+final class DuplicateGidCheck {
+    private DuplicateGidCheck() {}
 
     /**
      * Checks that the commit may be reported as the outcome of a later run.

@@ -18,8 +18,8 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/** One attempt to commit the application's own writes together with the decision. Not thread-safe. */
-public final class OwnWrites implements UserCodeRunner.Work<TxnRecord> {
+/** One attempt to commit the application's local work together with the decision. Not thread-safe. */
+public final class LocalWorkAttempt implements UserCodeRunner.Work<TxnRecord> {
     /** The server rolls the writes back after this time without a statement, in case this machine has died. */
     private static final Duration LONGEST_SILENCE = Duration.ofMinutes(1);
 
@@ -34,7 +34,7 @@ public final class OwnWrites implements UserCodeRunner.Work<TxnRecord> {
 
     private boolean isTooLate;
 
-    public OwnWrites(
+    public LocalWorkAttempt(
             LogDatabase database, LogTable table, TxnProposal commit, TxnFacts facts, TransactionalLog.Work work) {
         this.database = database;
         this.table = table;

@@ -14,17 +14,17 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Tells operators what to do about a branch, step by step. Work by hand is advised only once the call is stopped. */
-final class BranchSteps {
+/** Tells operators what to do about a branch, step by step. Manual work is advised only once the call is stopped. */
+final class BranchInstructions {
     private final StoredBranch branch;
     private final List<Advice> steps = new ArrayList<>();
 
-    private BranchSteps(StoredBranch branch) {
+    private BranchInstructions(StoredBranch branch) {
         this.branch = branch;
     }
 
     static List<Advice> of(StoredBranch branch) {
-        BranchSteps advice = new BranchSteps(branch);
+        BranchInstructions advice = new BranchInstructions(branch);
         if (branch.stored() == State.TRIED) {
             advice.whileOpen();
         } else if (branch.canStop()) {

@@ -10,15 +10,15 @@ import org.jspecify.annotations.Nullable;
  * Holds one connection that Coordkit keeps out of the application's pool. It is used while callers hold all
  * other connections, and wait for Coordkit. Those who need it take turns. Thread-safe.
  */
-public final class SpareConnection {
+public final class ReservedConnection {
     /**
-     * The server may close an idle connection. So {@link #take} tests the spare connection before it lends it, if the
+     * The server may close an idle connection. So {@link #take} tests the reserved connection before it lends it, if the
      * connection has been idle for at least this time.
      */
     private static final Duration TRUSTED = Duration.ofMillis(500);
 
     /**
-     * The spare connection may break while it is idle. So {@link #offer} tests it if it has been idle for at least this
+     * The reserved connection may break while it is idle. So {@link #offer} tests it if it has been idle for at least this
      * time. If it is broken, the offered connection replaces it.
      */
     private static final Duration CHECK_AFTER = Duration.ofMinutes(1);

@@ -10,13 +10,13 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.transaction.support.TransactionSynchronizationUtils;
 
 /**
- * Runs a transaction without its manager, which cannot use a connection of Coordkit, such as the spare one. Plain JDBC and
+ * Runs a transaction without its manager, which cannot use a connection of Coordkit, such as the reserved one. Plain JDBC and
  * {@code JdbcTemplate} need no manager. If the code turns out to need it, the attempt is rolled back. Not thread-safe.
  */
-final class SpareAttempt {
+final class AttemptWithoutManager {
     private boolean needsManager;
 
-    private SpareAttempt() {}
+    private AttemptWithoutManager() {}
 
     /** Returns true if the transaction has committed, and false if the manager must run it. */
     static boolean commits(ManagedTransactions manager, DataSource ofPart, ApplicationFramework.Transaction transaction)
@@ -27,7 +27,7 @@ final class SpareAttempt {
                 || !TransactionSynchronizationManager.getResourceMap().isEmpty()) {
             return false;
         }
-        SpareAttempt attempt = new SpareAttempt();
+        AttemptWithoutManager attempt = new AttemptWithoutManager();
         try {
             transaction.onLentConnection(lent -> {
                 try (BoundResources bound = new BoundResources()) {

@@ -13,13 +13,13 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 
 /**
- * Keeps the repeats of a slow outside call from using up the threads: they wait for that call. Correctness does not
+ * Keeps the retries of a slow external call from using up the threads: they wait for that call. Correctness does not
  * depend on it. Thread-safe.
  *
  * <p>A call may never return. So it is overtaken once its row has a new revision, for example after an operator has
- * settled it. Repeats do not wait for an overtaken call. The {@link OutsideGuard} notices if it succeeds late.
+ * settled it. Retries do not wait for an overtaken call. The {@link ExternalCallGuard} notices if it succeeds late.
  */
-final class OutsideTurns {
+final class InFlightExternalCalls {
     /** Short, because a repeat blocks a thread while it waits for the earlier call. */
     private static final Duration MAX_REPEAT_WAIT = Duration.ofSeconds(2);
 
@@ -35,7 +35,7 @@ final class OutsideTurns {
      */
     private record Running(BranchCall call, int revision) {}
 
-    OutsideTurns(RowTransactions database, NotesTable table) {
+    InFlightExternalCalls(RowTransactions database, NotesTable table) {
         this.database = database;
         this.table = table;
     }
@@ -55,7 +55,7 @@ final class OutsideTurns {
     }
 
     /** Runs the call of the outside service that this row has allowed. */
-    <T> T outside(BranchCall call, OutsideRow row, Supplier<T> work) {
+    <T> T outside(BranchCall call, ExternalCallRow row, Supplier<T> work) {
         Running begun = new Running(call, row.notes().revision);
         running.add(begun);
         try {

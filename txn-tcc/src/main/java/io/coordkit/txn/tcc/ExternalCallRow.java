@@ -13,7 +13,7 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The row of a branch that calls an outside service. All times are by the database's clock.
+ * The row of a branch that calls an external service. All times are by the database's clock.
  *
  * @param guard its state is {@code TRIED} from the intent until the service has confirmed or cancelled
  * @param answer the service's answer to the try; empty while it is unknown
@@ -22,7 +22,7 @@ import java.util.Optional;
  * @param decided when the decision was stored, or when its call got a new key
  * @param now when the row was read
  */
-record OutsideRow(
+record ExternalCallRow(
         TccGuardRow guard, Optional<TryReply> answer, State decision, Instant tried, Instant decided, Instant now) {
 
     boolean isOpen() {

@@ -7,23 +7,24 @@ import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs calls to the id store in the background. All generators together use at most two daemon threads, which end when
- * idle. A task must not sleep or wait between calls: it schedules a new task instead. Thread-safe.
+ * The thread pool that fetches ID ranges from the store in the background. All generators together use at most two
+ * daemon threads, which end when idle. A task must not sleep or wait between calls: it schedules a new task instead.
+ * Thread-safe.
  */
-final class Prefetcher implements AutoCloseable {
+final class FetchExecutor implements AutoCloseable {
     static final int THREADS = 2;
     private static final Duration IDLE_THREAD = Duration.ofSeconds(10);
 
     private final ScheduledThreadPoolExecutor executor;
 
-    Prefetcher() {
+    FetchExecutor() {
         executor = new ScheduledThreadPoolExecutor(THREADS, Threads.ofOpener().factory("coordkit-segment"));
         executor.setKeepAliveTime(IDLE_THREAD.toNanos(), TimeUnit.NANOSECONDS);
         executor.allowCoreThreadTimeOut(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /** Schedules a task. Returns false if this prefetcher is closed. */
+    /** Schedules a task. Returns false if this executor is closed. */
     boolean run(Runnable task, long delayNanos) {
         try {
             var unused = executor.schedule(task, delayNanos, TimeUnit.NANOSECONDS);

@@ -19,20 +19,20 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** The branches of a participant that calls an outside service; see {@link GuardedParticipant#outside}. Thread-safe. */
-final class OutsideBranches implements ParticipantBranches {
+/** The branches of a participant that calls an external service; see {@link GuardedParticipant#outside}. Thread-safe. */
+final class ExternalCallBranches implements ParticipantBranches {
     private final SqlExecutor database;
     private final ReservationTable reservations;
-    private final OutsideCalls<?, ?> calls;
+    private final ExternalCalls<?, ?> calls;
     private final boolean hasResults;
     private final Set<String> homes;
     private final ReservationSweeper sweeper;
-    private final RepeatedEnds repeats;
+    private final ConfirmCancelRetries retries;
     private final BranchAdmin admin;
     private final RowTransactions rows;
-    private final OutsideTurns running;
+    private final InFlightExternalCalls running;
 
-    private <Q, R> OutsideBranches(
+    private <Q, R> ExternalCallBranches(
             ParticipantRuntime runtime,
             ParticipantTables found,
             OutsideSteps<Q, R> steps,
@@ -42,16 +42,16 @@ final class OutsideBranches implements ParticipantBranches {
         database = runtime.client().sqlExecutor(ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE);
         reservations = new ReservationTable(layout, runtime.name());
         rows = new RowTransactions(database, reservations.turns());
-        repeats = new RepeatedEnds(runtime, rows, layout, found.closes());
+        retries = new ConfirmCancelRetries(runtime, rows, layout, found.closes());
         admin = new SqlBranchAdmin(rows, layout, runtime.name(), codecs.settledResults());
-        OutsideGuard guard = new OutsideGuard(
+        ExternalCallGuard guard = new ExternalCallGuard(
                 new TccGuardTable(layout, runtime.name(), runtime.ttl(), runtime.retention()),
-                new OutsideTable(layout, runtime.name()),
+                new ExternalCallTable(layout, runtime.name()),
                 new NotesTable(layout),
                 codecs,
                 guarantee);
-        running = new OutsideTurns(rows, new NotesTable(layout));
-        calls = new OutsideCalls<>(runtime, rows, guard, steps, codecs, layout.salt(), running);
+        running = new InFlightExternalCalls(rows, new NotesTable(layout));
+        calls = new ExternalCalls<>(runtime, rows, guard, steps, codecs, layout.salt(), running);
         hasResults = codecs.hasResults();
         homes = runtime.homes().keySet();
         sweeper = ReservationSweeper.of(runtime, database, reservations, this);
@@ -64,7 +64,7 @@ final class OutsideBranches implements ParticipantBranches {
                 ApplicationFramework.onClassPath()
                         .requireSynchronous("Participant '" + runtime.name() + "'", steps, OutsideSteps.class);
                 ParticipantTables found = runtime.client().start(runtime.schema(), (sql, tables) -> {
-                    TableState table = tables.open(sql, OutsideTable.NAME, OutsideSteps.class);
+                    TableState table = tables.open(sql, ExternalCallTable.NAME, OutsideSteps.class);
                     TccGuardColumns layout = TccGuardColumns.checked(
                                     sql.dialect(), table, runtime.name(), codecs.hasResults())
                             .with(KeySalt.open(sql, tables, table));
@@ -73,7 +73,7 @@ final class OutsideBranches implements ParticipantBranches {
                 if (runtime.homes().containsKey(NamedLogs.UNNAMED)) {
                     found.layout().salt().requireScope(NamedLogs.UNNAMED);
                 }
-                OutsideBranches branches = new OutsideBranches(runtime, found, steps, codecs, guarantee);
+                ExternalCallBranches branches = new ExternalCallBranches(runtime, found, steps, codecs, guarantee);
                 branches.database.reserve();
                 branches.sweeper.start();
                 return branches;
@@ -91,7 +91,7 @@ final class OutsideBranches implements ParticipantBranches {
         if (call.operation() != Operation.CONFIRM) {
             sweeper.rowAdded();
         }
-        return running.inTurn(call, () -> repeats.run(call, () -> carryOut(call)));
+        return running.inTurn(call, () -> retries.run(call, () -> carryOut(call)));
     }
 
     @Override
@@ -138,7 +138,7 @@ final class OutsideBranches implements ParticipantBranches {
     @Override
     public void close() {
         sweeper.stop();
-        repeats.close();
+        retries.close();
         database.release();
     }
 }

@@ -11,12 +11,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Records in the transaction log which transactions are finished. One write records all that finish within 50 ms.
+ * Marks transactions as finished in the transaction log, in batches. One write covers all that finish within 50 ms.
  * Nothing waits for that write. If it is lost, the next start calls the participants again, and they answer "done"
  * again. Thread-safe.
  */
-final class FinishedTransactions {
-    private static final Logger log = LoggerFactory.getLogger(FinishedTransactions.class);
+final class FinishBatchWriter {
+    private static final Logger log = LoggerFactory.getLogger(FinishBatchWriter.class);
     private static final int MAX_BATCH = 500;
     private static final Duration BATCH_TIME = Duration.ofMillis(50);
 
@@ -24,7 +24,7 @@ final class FinishedTransactions {
     private final Queue<String> finished = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean writing = new AtomicBoolean();
 
-    FinishedTransactions(CoordinatorRuntime runtime) {
+    FinishBatchWriter(CoordinatorRuntime runtime) {
         this.runtime = runtime;
     }
 
