@@ -24,8 +24,10 @@ record RegisteredDefinition<I>(Saga<I> saga, String key, StepList steps, List<St
     }
 
     /**
-     * The key under which a saga is stored while its notes change its calls. Processes of the third release do not know
-     * this key, and so leave the saga alone. Inverting twice gives the original key.
+     * Inverts all bits of a key; inverting twice gives the original. A saga is stored under the inverted key while an
+     * operator's action changes its calls, for example by giving a step a new idempotency key. That change is in the
+     * {@link StepNotes}, which processes of the third release ignore, so they would make the wrong call. They do not
+     * know the inverted key, and so never claim such a saga.
      */
     static String invertedKey(String key) {
         return HexFormat.of().toHexDigits(~HexFormat.fromHexDigitsToLong(key));

@@ -64,7 +64,7 @@ final class SagaEngine {
 
     private final Map<String, SharedPool> pools = new ConcurrentHashMap<>();
     private final Map<List<String>, StepPool> stepPools = new ConcurrentHashMap<>();
-    private final SagaCleanup cleanup;
+    private final SagaMaintenance maintenance;
     private final BackgroundLoop renewals;
 
     /** Held while the lease is written, so that no renewal follows the close. */
@@ -82,7 +82,7 @@ final class SagaEngine {
         this.localSteps = new LocalSteps(store.sagas(), runner);
         this.dispatcher = new SagaDispatcher(this, store, options.pollInterval());
         this.admin = new SqlSagaAdmin(store, registered, this::changed, () -> {});
-        this.cleanup = new SagaCleanup(store, options, admin, reports);
+        this.maintenance = new SagaMaintenance(store, options, admin, reports);
         this.renewals = new BackgroundLoop(
                 store.client().threads(),
                 "coordkit-saga-lease",
@@ -102,7 +102,7 @@ final class SagaEngine {
         store.executor().reserve();
         renewals.start();
         dispatcher.start();
-        cleanup.start();
+        maintenance.start();
     }
 
     <I> RegisteredDefinition<I> define(Saga<I> saga) {
@@ -184,7 +184,7 @@ final class SagaEngine {
     void changed(SagaChange change) {
         reports.changed(change);
         if (change.after.state.isFinished()) {
-            cleanup.sagaFinished();
+            maintenance.sagaFinished();
         } else if (!change.after.isOwned()) {
             dispatcher.wakeIn(change.dueInMs);
         }
@@ -227,7 +227,7 @@ final class SagaEngine {
             return false;
         }
         dispatcher.stop();
-        cleanup.stop();
+        maintenance.stop();
         renewals.stop();
         pools.values().forEach(SharedPool::shutDown);
         // The waiting tasks now release their sagas, unless they are behind a step that hangs.
