@@ -1,5 +1,6 @@
 package io.coordkit.sagas;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_NESTED;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRED;
@@ -39,11 +40,13 @@ class JdbcApplicationTest extends TransactionsContract {
     }
 
     @Test
-    void checkedExceptionInANestedTransaction_dropsOnlyThatOne() {
+    void checkedExceptionInANestedTransaction_dropsOnlyThatOne() throws SQLException {
         in(PROPAGATION_REQUIRED, outer -> {
             send("survivor");
             in(PROPAGATION_NESTED, nested -> {
                 assertThatThrownBy(() -> bean(Inbox.class).once("nested", connection -> {
+                            insert("half-done");
+                            sendAndStart("half-done");
                             throw new SQLException("fails");
                         }))
                         .isInstanceOf(SQLException.class);
@@ -52,6 +55,11 @@ class JdbcApplicationTest extends TransactionsContract {
         });
 
         awaitDelivery("survivor");
+        assertThat(isSaved("half-done")).isFalse();
+        assertNeverRuns("half-done");
+        assertThat(bean(Inbox.class).once("nested", connection -> {}))
+                .as("the inbox accepts the ID again")
+                .isTrue();
     }
 
     @Test

@@ -31,9 +31,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * How often a committed transaction forces something to disk, as the operating system counts it. With several threads,
- * the number depends on the machine and is only printed. {@code GroupCommitTest} checks that threads share their
- * forces.
+ * How often a committed transaction forces something to disk, as the operating system counts it. It is at most once,
+ * with one thread or several. How far several threads stay below that depends on the machine, and is only printed.
+ * {@code GroupCommitTest} checks that threads share their forces.
  */
 @Tag("soak") // not every machine lets processes be traced
 class ForcedWritesTest {
