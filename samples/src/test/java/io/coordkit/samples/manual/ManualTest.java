@@ -61,7 +61,7 @@ class ManualTest {
 
     @Test
     void theMapForContributors_leadsIntoEveryModule() throws IOException {
-        assertThat(matches("\\]\\(([^)]+?)/(?:src/|pom\\.xml)", Path.of("../CONTRIBUTING.md")))
+        assertThat(matches("\\]\\(../../([^)]+?)/(?:src/|pom\\.xml)", DOCS.resolve("contributors/code-map.md")))
                 .containsAll(matches("<module>(.+?)</module>", Path.of("../pom.xml")));
     }
 
