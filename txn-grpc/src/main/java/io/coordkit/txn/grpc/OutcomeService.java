@@ -1,7 +1,5 @@
 package io.coordkit.txn.grpc;
 
-import io.coordkit.internal.logging.LogText;
-import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.txn.grpc.v1.OutcomeAnswer;
 import io.coordkit.txn.grpc.v1.OutcomeQuestion;
 import io.coordkit.txn.grpc.v1.OutcomesGrpc;
@@ -61,7 +59,7 @@ final class OutcomeService extends OutcomesGrpc.OutcomesImplBase {
                         : failure;
                 failures.report("Inquiry gid=" + inquiry.gid() + " branch=" + inquiry.branch(), cause);
                 answer.onError(Status.UNKNOWN
-                        .withDescription(SecretMasking.hide(LogText.brief(cause)))
+                        .withDescription(ServerFailures.forCaller("transaction log", cause))
                         .asException());
             } else {
                 answer.onNext(message(reply));

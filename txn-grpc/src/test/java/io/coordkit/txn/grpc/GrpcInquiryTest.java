@@ -62,7 +62,7 @@ class GrpcInquiryTest {
     @Test
     void aFailureAndAHomeThatIsNotServedThere_areNoAnswer() {
         InquiryEndpoint failing = inquiry -> CompletableFuture.failedStage(new IllegalStateException("db is down"));
-        assertNoAnswer("orders", failing, "db is down");
+        assertNoAnswer("orders", failing, "The transaction log failed with IllegalStateException;");
         assertNoAnswer("others", failing, "'orders'");
     }
 
@@ -101,7 +101,8 @@ class GrpcInquiryTest {
                             .ask(INQUIRY)
                             .toCompletableFuture()
                             .get(20, TimeUnit.SECONDS))
-                    .hasMessageContaining(named);
+                    .hasMessageContaining(named)
+                    .hasMessageNotContaining("db is down");
         }
     }
 

@@ -1,9 +1,7 @@
 package io.coordkit.txn.http;
 
 import io.coordkit.internal.logging.LogContext;
-import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Remedy;
-import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.txn.internal.ClosingException;
 import io.coordkit.txn.internal.NamedLogs;
 import io.coordkit.txn.internal.ServedCalls;
@@ -102,7 +100,7 @@ final class BranchCallDispatcher {
 
     private HttpAnswer failed(Inquiry inquiry, Throwable cause) {
         failedInquiries.report("Inquiry gid=" + inquiry.gid() + " branch=" + inquiry.branch(), cause);
-        return HttpAnswer.error(500, SecretMasking.hide(LogText.brief(cause)));
+        return HttpAnswer.error(500, ServerFailures.forCaller("transaction log", cause));
     }
 
     /** Applications can write their own endpoints. If such an endpoint throws or returns null, the stage fails. */
