@@ -183,10 +183,13 @@ final class RequestSender {
         response.headers()
                 .map()
                 .forEach((name, values) -> headers.put(name.toLowerCase(Locale.ROOT), String.join(", ", values)));
-        answers.incrementAndGet();
         HttpMessage received = new HttpMessage(headers, response.body());
         retryAfter.note(request, response.statusCode(), received);
-        return new ReceivedAnswer(uri, secrets, request, response.statusCode(), received);
+        ReceivedAnswer answer = new ReceivedAnswer(uri, secrets, request, response.statusCode(), received);
+        if (!answer.isUnavailable()) { // or an outage behind a proxy would cost a new client every second
+            answers.incrementAndGet();
+        }
+        return answer;
     }
 
     private static boolean isBrokenConnection(Throwable failure) {

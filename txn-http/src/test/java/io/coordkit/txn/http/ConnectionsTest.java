@@ -130,6 +130,21 @@ class ConnectionsTest {
         }
     }
 
+    /** Before Java 21, each replaced client keeps a thread and its connections until it is collected. */
+    @Test
+    void duringAnOutageBehindAProxy_theConnectionsAreNotReplacedAgainAndAgain() throws Exception {
+        AtomicInteger requests = new AtomicInteger();
+        try (RawServer proxy = new RawServer((request, connection) -> {
+                    requests.incrementAndGet();
+                    RawHttp.write(connection, RawHttp.message("HTTP/1.1 503 Service Unavailable", ""));
+                });
+                BranchEndpoint client = participant(proxy.url())) {
+            assertThat(failure(client.call(TRY))).hasMessageContaining("503");
+
+            assertThat(requests).as("a third request would need a new client").hasValue(2);
+        }
+    }
+
     @Test
     void aServerThatIsBusyOrNamesAWait_isNotCalledAgainAtOnce() throws Exception {
         for (String header : List.of("coordkit-answer: busy", "retry-after: 1")) {
