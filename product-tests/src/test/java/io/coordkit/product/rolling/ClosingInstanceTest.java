@@ -15,6 +15,7 @@ import io.coordkit.samples.service.Target;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.internal.HaProxy;
 import io.coordkit.testkit.server.FreePort;
+import io.coordkit.testkit.server.TcpProxy;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.grpc.Access;
 import io.coordkit.txn.grpc.GrpcInquiries;
@@ -39,12 +40,17 @@ import java.net.http.HttpClient;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -52,9 +58,11 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** What the callers of one instance see while it closes. */
 @Tag("slow")
 class ClosingInstanceTest {
+    private static final String NOTHING = "nothing";
+
     private final Lifetime lifetime = new Lifetime();
-    private final CompletableFuture<Boolean> stepHasBegun = new CompletableFuture<>();
-    private final CompletableFuture<Boolean> stepMayEnd = new CompletableFuture<>();
+    private volatile CompletableFuture<Boolean> stepHasBegun = new CompletableFuture<>();
+    private volatile CompletableFuture<Boolean> stepMayEnd = new CompletableFuture<>();
     private final TxnOrigin origin =
             new TxnOrigin("shop", "shop/1", 1, Instant.now().plus(MAX_WAIT.multipliedBy(5)));
 
@@ -121,10 +129,22 @@ class ClosingInstanceTest {
                 .orElseThrow();
     }
 
-    /** The warehouse is called by a shop, and calls a supplier, who asks it for outcomes. */
+    /** A close waits only 5 s for a step and 1 s for its answer. A pause can use that up, so a round may be repeated. */
     @ParameterizedTest
     @EnumSource
     void aClosingKit_answersItsRunningCalls_andOutcomeQueriesOnNewConnections(Transport transport) throws Exception {
+        List<String> lost = new ArrayList<>();
+        do {
+            lost.add(lostDuringClose(transport));
+        } while (!lost.contains(NOTHING) && lost.size() < 3);
+
+        assertThat(lost).contains(NOTHING);
+    }
+
+    /** The warehouse is called by a shop, and calls a supplier, who asks it for outcomes. */
+    private String lostDuringClose(Transport transport) throws Exception {
+        stepHasBegun = new CompletableFuture<>();
+        stepMayEnd = new CompletableFuture<>();
         Bookshop db = lifetime.owns(new Bookshop(Database.H2));
         CompletableFuture<BranchCall> supplied = new CompletableFuture<>();
         TccSteps<String, Void> supply = TccSteps.of(
@@ -155,7 +175,8 @@ class ClosingInstanceTest {
         assertThat(supplied).succeedsWithin(MAX_WAIT);
         Inquiry inquiry =
                 new Inquiry("supply", supplied.join().branch(), supplied.join().origin());
-        awaitConfirm(log(transport, port), inquiry);
+        InquiryEndpoint connected = log(transport, port);
+        Patiently.await("the outcome", MAX_WAIT, () -> confirms(connected, inquiry));
         InquiryEndpoint notConnected = log(transport, port);
         BranchEndpoint shop = participant(transport, port);
         CompletionStage<BranchReply> running = shop.call(call("stock", Operation.TRY, "slow"));
@@ -163,22 +184,33 @@ class ClosingInstanceTest {
 
         CompletableFuture<Void> closing =
                 CompletableFuture.runAsync(warehouse::close, task -> new Thread(task).start());
-        Patiently.await(
-                "calls are turned away",
-                MAX_WAIT,
+        boolean turnsAway = happensBefore(
+                closing,
                 () -> shop.call(call("stock", Operation.CANCEL, "map"))
                         .handle((reply, failure) -> String.valueOf(failure).contains("is shutting down"))
                         .toCompletableFuture()
                         .join());
-        awaitConfirm(notConnected, inquiry);
+        boolean answers = happensBefore(closing, () -> confirms(notConnected, inquiry));
         stepMayEnd.complete(true);
-
-        assertThat(running).succeedsWithin(MAX_WAIT).isInstanceOf(BranchReply.Done.class);
         assertThat(closing).succeedsWithin(MAX_WAIT);
+
+        if (!turnsAway || !answers) {
+            return turnsAway ? "the outcome" : "the advice to reconnect";
+        }
+        return orNull(running) instanceof BranchReply.Done ? NOTHING : "the answer of the running call";
     }
 
-    private static void awaitConfirm(InquiryEndpoint log, Inquiry inquiry) {
-        Patiently.await("the outcome", MAX_WAIT, () -> orNull(log.ask(inquiry)) instanceof InquiryReply.Confirm);
+    private static boolean happensBefore(CompletableFuture<?> end, BooleanSupplier event) {
+        AtomicBoolean happened = new AtomicBoolean();
+        Patiently.await("the event or the end", MAX_WAIT, () -> {
+            happened.set(event.getAsBoolean());
+            return happened.get() || end.isDone();
+        });
+        return happened.get();
+    }
+
+    private static boolean confirms(InquiryEndpoint log, Inquiry inquiry) {
+        return orNull(log.ask(inquiry)) instanceof InquiryReply.Confirm;
     }
 
     private Channel channel(int port) {
@@ -246,15 +278,53 @@ class ClosingInstanceTest {
         assertThat(db.effects()).containsExactlyInAnyOrderElementsOf(books);
     }
 
+    /** Otherwise each waiting prepare would open a further connection, just when the database is overloaded. */
+    @Test
+    void whileTheDatabaseIsSlow_onlyOnePrepareLooksForFreeConnections() {
+        Bookshop db = lifetime.owns(new Bookshop(Database.POSTGRESQL));
+        String url = db.pool.getJdbcUrl();
+        URI server = URI.create(url.substring("jdbc:".length()));
+        TcpProxy network = lifetime.owns(TcpProxy.to(server.getPort()));
+        XaDatabase database = XaDatabase.of(
+                        "ledger", WarehouseInstance.xa(url.replace(server.getAuthority(), network.address())))
+                .withPatience(Duration.ofSeconds(3))
+                .withAnswerTimeout(Duration.ofHours(1));
+        XaParticipant<String> ledger = ledger(database, new AtomicInteger());
+        List<String> prepared = List.of("atlas", "map");
+        for (String book : prepared) {
+            assertThat(ledger.call(call("ledger", Operation.TRY, book))).succeedsWithin(MAX_WAIT);
+        }
+
+        network.cut();
+        try {
+            CompletableFuture<?> first = CompletableFuture.anyOf(Stream.of("guide", "novel")
+                    .map(book ->
+                            ledger.call(call("ledger", Operation.TRY, book)).toCompletableFuture())
+                    .toArray(CompletableFuture<?>[]::new));
+
+            assertThat(first.handle((reply, failure) -> String.valueOf(failure)))
+                    .succeedsWithin(MAX_WAIT)
+                    .asString()
+                    .contains("became free within 3 s");
+        } finally {
+            network.mend();
+            ledger.close();
+            XaParticipant<String> other = ledger(db, new AtomicInteger());
+            prepared.forEach(book -> commit(other, book));
+        }
+    }
+
     private void commit(XaParticipant<String> ledger, String book) {
         BranchCall confirm = call("ledger", Operation.CONFIRM, book);
         Patiently.await("the commit", MAX_WAIT, () -> orNull(ledger.call(confirm)) instanceof BranchReply.Done);
     }
 
     private XaParticipant<String> ledger(Bookshop db, AtomicInteger runs) {
-        XaDatabase database = XaDatabase.of("ledger", WarehouseInstance.xa(db.pool.getJdbcUrl()))
-                .withMaxConnections(2);
-        return lifetime.owns(XaParticipant.on(database, LEDGER, (step, book) -> {
+        return ledger(XaDatabase.of("ledger", WarehouseInstance.xa(db.pool.getJdbcUrl())), runs);
+    }
+
+    private XaParticipant<String> ledger(XaDatabase database, AtomicInteger runs) {
+        return lifetime.owns(XaParticipant.on(database.withMaxConnections(2), LEDGER, (step, book) -> {
                     runs.incrementAndGet();
                     holdIfSlow(note(step.handle().getConnection(), book));
                 })

@@ -54,6 +54,7 @@ final class GuardRowWait {
         }
     }
 
+    /** The coordinator and the deadline tell this run of the transaction from an earlier one with the same gid. */
     private boolean check() {
         BranchXid own = branch.xid();
         Optional<BranchXid> found = database.findPrepared(BranchName.of(own))

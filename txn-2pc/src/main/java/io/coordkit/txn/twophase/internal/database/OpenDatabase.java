@@ -28,6 +28,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -53,6 +54,7 @@ public final class OpenDatabase implements BranchEndpoint {
     private final ControlConnections connections;
     private final AbandonedSessions abandoned;
     private final Throttle reclaims = new Throttle(Duration.ofMillis(5), System::nanoTime);
+    private final Semaphore reclaiming = new Semaphore(1);
     private final OpenBranches open;
     private final PreparedBranches prepared;
     private final BranchPreparation preparation;
@@ -199,10 +201,14 @@ public final class OpenDatabase implements BranchEndpoint {
     /**
      * Closes the connections of branches that another instance has ended. Behind a load balancer that is most of them,
      * and the scans would come too late. A branch that the list has missed stays prepared without its connection.
+     * Only one thread asks at a time, because each question needs a connection beyond the pool.
      */
     private void reclaimConnections() {
         Set<BranchXid> ended = new HashSet<>(open.prepared());
-        if (ended.isEmpty() || !server().preparedOutlivesConnection() || !reclaims.tryPass()) {
+        if (ended.isEmpty()
+                || !server().preparedOutlivesConnection()
+                || !reclaims.tryPass()
+                || !reclaiming.tryAcquire()) {
             return;
         }
         try {
@@ -210,6 +216,8 @@ public final class OpenDatabase implements BranchEndpoint {
             ended.forEach(this::discard);
         } catch (TxnException e) {
             log.debug("Database '{}' cannot tell which connections are free again", name(), e);
+        } finally {
+            reclaiming.release();
         }
     }
 
