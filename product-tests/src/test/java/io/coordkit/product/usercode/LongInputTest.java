@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.coordkit.Coordkit;
+import io.coordkit.lock.LockLostException;
 import io.coordkit.product.fixtures.Bookshop;
 import io.coordkit.product.fixtures.Database;
 import io.coordkit.saga.Saga;
@@ -18,6 +19,14 @@ import org.junit.jupiter.api.Test;
 /** A rejection quotes at most 100 characters of the input. */
 class LongInputTest {
     private static final String LONG = "x".repeat(100_000);
+
+    /** An operator needs the whole name to show or release the lock. */
+    @Test
+    void aValidLockName_isNeverCut() {
+        String name = "x".repeat(1_000) + "-42";
+
+        assertThat(new LockLostException(name, "it has expired", null)).hasMessageContaining(name);
+    }
 
     @Test
     void rejections_quoteOnlyTheBeginning() {

@@ -31,9 +31,9 @@ public final class LockArguments {
         return name;
     }
 
-    /** Returns an excerpt of the name for a log line. Control characters, such as line ends, are escaped. */
+    /** Returns the name for a log line. Control characters, such as line ends, are escaped. */
     public static String printable(String name) {
-        return LogText.escape(LogText.excerpt(name));
+        return LogText.escape(name);
     }
 
     public static Duration checkWait(Duration wait) {
