@@ -25,8 +25,9 @@ final class BalancedChannel extends ManagedChannel {
     private final Duration probeTimeout;
     private final ManagedChannel channel;
 
-    BalancedChannel(ManagedChannelBuilder<?> builder) {
-        this(builder, System::nanoTime, PROBE_TIMEOUT);
+    /** Returns the supertype, so that the JVM loads this class only for a URI that needs it. */
+    static ManagedChannel of(ManagedChannelBuilder<?> builder) {
+        return new BalancedChannel(builder, System::nanoTime, PROBE_TIMEOUT);
     }
 
     /** gRPC finds a load balancer only by name, in its registry. It creates the balancer at the first call. */

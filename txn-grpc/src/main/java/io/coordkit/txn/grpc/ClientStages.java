@@ -16,7 +16,10 @@ import org.jspecify.annotations.Nullable;
 final class ClientStages {
     private ClientStages() {}
 
-    /** Passes on the server's answer, or the failure of the gRPC call. Cancelling the result cancels the call. */
+    /**
+     * Passes on the server's answer, or the failure of the gRPC call. Cancelling the result counts as silence for
+     * {@link EarlyReconnect}. The call itself runs until its deadline, so that a slow step can finish for the retry.
+     */
     static <A, R> CompletionStage<R> of(
             EarlyReconnect reconnect,
             ListenableFuture<A> ack,

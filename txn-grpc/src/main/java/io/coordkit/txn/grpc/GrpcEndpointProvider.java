@@ -119,7 +119,7 @@ public final class GrpcEndpointProvider implements BranchEndpointProvider, Trans
     /** The coordinator never blocks when it handles an answer, so answers need not be passed to another thread. */
     private static ManagedChannel build(ManagedChannelBuilder<?> builder, boolean balanced) {
         builder.directExecutor();
-        return balanced ? new BalancedChannel(builder) : builder.build();
+        return balanced ? BalancedChannel.of(builder) : builder.build();
     }
 
     /** Reads the settings for TLS only if the URI needs them. So settings without an effect are reported as unused. */
