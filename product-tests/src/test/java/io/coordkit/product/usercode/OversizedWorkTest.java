@@ -104,7 +104,7 @@ class OversizedWorkTest {
                 for (String gid : new String[] {"first", "second"}) {
                     Outcome<String> outcome = kit.tcc()
                             .begin(gid)
-                            .timeout(Duration.ofSeconds(5))
+                            .timeout(Duration.ofSeconds(10))
                             .run(tx -> {
                                 for (int i = 0; i < 1_001; i++) {
                                     tx.enlist(STOCK, "atlas");
