@@ -10,6 +10,7 @@ import io.coordkit.txn.spi.BranchEndpoint;
 import io.grpc.Server;
 import io.grpc.netty.NettyServerBuilder;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.util.Locale;
 import java.util.Map;
@@ -23,7 +24,7 @@ enum Transport {
     static final String SECRET = "the-secret-of-all-instances";
 
     static InetSocketAddress address(int port) {
-        return new InetSocketAddress("127.0.0.1", port);
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
     }
 
     String url(int port) {
