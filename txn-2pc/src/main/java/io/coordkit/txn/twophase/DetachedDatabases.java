@@ -82,14 +82,13 @@ record DetachedDatabases(List<Database> databases, String home, Optional<String>
             throws SQLException, XAException {
         XaServer server = XaServer.of(session, database.reading());
         Optional<QualifiedTable> names = database.table(session, ResourceName.TABLE);
-        Optional<String> schema = server.schemaName(session);
         List<DetachedBranch> branches = new ArrayList<>();
         for (BranchXid xid : server.inDoubt(session)) {
             Owner owner = Owner.UNKNOWN;
             String sentName = "";
             if (names.isPresent()) {
-                ResourceName participants = new ResourceName(names.get(), schema, XaParticipant.USER);
-                owner = owner(session, xid, new ResourceName(names.get(), schema, identity), participants);
+                ResourceName participants = ResourceName.in(session, server, names.get(), XaParticipant.USER);
+                owner = owner(session, xid, ResourceName.in(session, server, names.get(), identity), participants);
                 if (owner == Owner.PARTICIPANTS) {
                     sentName = participants
                             .participant(session, xid.participantCode())

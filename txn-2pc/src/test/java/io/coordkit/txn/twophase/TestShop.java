@@ -171,7 +171,7 @@ final class TestShop implements AutoCloseable {
         Statements sql = Statements.on(connection);
         QualifiedTable table = TableCatalog.of(sql, Optional.empty()).ensure(sql, ResourceName.TABLE, XaDatabase.class);
         XaServer server = XaServer.of(sql, XaDatabase.of("unused", new JdbcDataSource()));
-        return new ResourceName(table, server.schemaName(sql), logIdentity).owner(sql);
+        return ResourceName.in(sql, server, table, logIdentity).owner(sql);
     }
 
     static String insert(String id) {

@@ -193,8 +193,8 @@ final class DatabaseRegistration {
         XaServer server = XaServer.of(session, database);
         server.check(session, database.name());
         TableCatalog tables = TableCatalog.of(session, schema);
-        ResourceName name =
-                new ResourceName(table(tables, session, ResourceName.TABLE).table(), server.schemaName(session), user);
+        ResourceName name = ResourceName.in(
+                session, server, table(tables, session, ResourceName.TABLE).table(), user);
         boolean isNew = name.claim(session, database.name());
         String owner = name.owner(session);
         requireRecovery(server, session);

@@ -32,6 +32,8 @@ import org.jspecify.annotations.Nullable;
  * since.
  */
 final class MySqlXa implements XaServer {
+    private static final String SCHEMA = "IF(@@lower_case_table_names = 0, SCHEMA(), LOWER(SCHEMA()))";
+
     private static final String LOCK_PREFIX = "ck2p ";
     private static final int NO_SUCH_CONNECTION = 1094; // ER_NO_SUCH_THREAD
     private static final SessionChanges SESSION_CHANGES = new SessionChanges(
@@ -60,10 +62,13 @@ final class MySqlXa implements XaServer {
     /** The URL may spell the name with other upper-case and lower-case letters, or have none. */
     @Override
     public Optional<String> schemaName(Statements sql) throws SQLException {
-        // Without the cast, MySQL cuts the name to 34 characters in a cursor, as with useCursorFetch.
-        return sql.first(
-                row -> String.valueOf(row.getString(1)),
-                "SELECT CAST(IF(@@lower_case_table_names = 0, SCHEMA(), LOWER(SCHEMA())) AS CHAR(64))");
+        return sql.first(row -> String.valueOf(row.getString(1)), "SELECT CAST(" + SCHEMA + " AS CHAR(64))");
+    }
+
+    /** Without a cast, MySQL cuts the name to 34 characters in a cursor, as with {@code useCursorFetch}. */
+    @Override
+    public Optional<String> cutSchemaName(Statements sql) throws SQLException {
+        return sql.first(row -> String.valueOf(row.getString(1)), "SELECT " + SCHEMA);
     }
 
     @Override

@@ -48,6 +48,22 @@ public final class ResourceName {
     }
 
     /**
+     * Returns the user's entries in the connection's schema. If an owner is stored under the {@link
+     * XaServer#cutSchemaName cut name}, that name stays in use, because prepared branches may have that owner.
+     */
+    public static ResourceName in(Statements sql, XaServer server, QualifiedTable table, String user)
+            throws SQLException {
+        Optional<String> schema = server.schemaName(sql);
+        Optional<String> cut = server.cutSchemaName(sql);
+        ResourceName underCut = new ResourceName(table, cut, user);
+        return cut.isPresent()
+                        && !cut.equals(schema)
+                        && underCut.storedOwner(sql).isPresent()
+                ? underCut
+                : new ResourceName(table, schema, user);
+    }
+
+    /**
      * Stores the name of a database, unless the user has already stored one.
      *
      * @return true if this call has stored the name, false if an earlier one has

@@ -35,6 +35,11 @@ public interface XaServer {
      */
     Optional<String> schemaName(Statements sql) throws SQLException;
 
+    /** The {@link #schemaName} as a plain query returns it, if options of the driver can shorten it there. */
+    default Optional<String> cutSchemaName(Statements sql) throws SQLException {
+        return Optional.empty();
+    }
+
     /** Whether the connection is known to lead to a pooler, whose clients share few sessions of the server. */
     default boolean isBehindPooler(Statements sql) throws SQLException {
         return false;
