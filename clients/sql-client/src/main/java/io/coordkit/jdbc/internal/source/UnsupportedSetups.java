@@ -58,14 +58,15 @@ public final class UnsupportedSetups {
      * @param location the database's URL, without secrets
      */
     public static void warn(Statements sql, String location) throws SQLException {
-        String version = version(sql);
+        // The driver's metadata would not do: CockroachDB reports a plain version of PostgreSQL at the login.
+        String version = answerOr("", () -> sql.dialect().serverVersion(sql));
         for (Lookalike each : Lookalike.values()) {
             if (version.contains(each.inVersion)) {
                 warnOnce("Database " + location + " is " + each.product + ", which Coordkit does not support. "
                         + each.reason + ". Use PostgreSQL, MySQL or MariaDB");
             }
         }
-        if (forcesBinaryTransfer(sql)) {
+        if (answerOr(false, () -> forcesBinaryTransfer(sql))) {
             warnOnce("The connections to database " + location + " have prepareThreshold=-1. With that value, pgjdbc"
                     + " mixes up the results of statements that are sent together, so deliveries of messages and other"
                     + " background work can fail. Set prepareThreshold=1 instead");
@@ -84,15 +85,16 @@ public final class UnsupportedSetups {
                 .isPresent();
     }
 
-    /** The driver's metadata would not do: CockroachDB reports a plain version of PostgreSQL at the login. */
-    private static String version(Statements sql) throws SQLException {
+    /** A hardened server, an SQL filter or a wrapper may reject a question. That must not fail the startup. */
+    private static <T> T answerOr(T unknown, Statements.Call<T> question) throws SQLException {
         try {
-            return sql.dialect().serverVersion(sql);
-        } catch (SQLException e) {
-            if (SqlFailureKind.of(e) == SqlFailureKind.NO_RIGHT) {
-                return ""; // a hardened server may hide its version
+            return question.run();
+        } catch (SQLException | RuntimeException e) { // wrappers throw anything
+            if (SqlFailureKind.of(e) == SqlFailureKind.LOST_CONNECTION) {
+                throw e;
             }
-            throw e;
+            log.debug("The server's version or the driver's options cannot be read", e);
+            return unknown;
         }
     }
 }
