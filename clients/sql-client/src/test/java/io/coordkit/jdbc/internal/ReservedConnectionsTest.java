@@ -116,6 +116,22 @@ class ReservedConnectionsTest {
         assertThat(database.number("SELECT n FROM t")).isEqualTo(50);
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"Tomcat", "DBCP", "Druid"})
+    void listenersConnection_isReturnedBeforeThePoolRemovesItAsAbandoned(String product) throws SQLException {
+        DataSource pool = pool(product, TestDatabase.of(Kind.H2), 2);
+        Duration limit = Duration.ofSeconds(20);
+        if (pool instanceof BasicDataSource dbcp) {
+            dbcp.setRemoveAbandonedTimeout(limit);
+        } else if (pool instanceof DruidDataSource druid) {
+            druid.setRemoveAbandonedTimeoutMillis(limit.toMillis());
+        } else if (pool instanceof org.apache.tomcat.jdbc.pool.DataSource tomcat) {
+            tomcat.setRemoveAbandonedTimeout((int) limit.toSeconds());
+        }
+
+        assertThat(reserved(pool, ConnectionUse.STATEMENTS).longestHold()).isEqualTo(limit.dividedBy(2));
+    }
+
     @Test
     void poolThatCallersEmptyAtTheLastMoment_stillServesTheCall() throws Exception {
         AtomicBoolean burst = new AtomicBoolean();

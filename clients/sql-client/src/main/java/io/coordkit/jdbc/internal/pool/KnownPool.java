@@ -215,11 +215,12 @@ public final class KnownPool {
         return most > 0 && inUse() >= most;
     }
 
-    /** After this time, the pool reports a borrowed connection as a leak. Empty if it does not, or does not tell. */
+    /** After this time, the pool may report or close a borrowed connection as a leak. Empty if it does not, or does not tell. */
     public Optional<Duration> leakThreshold() {
         return ask("getLeakDetectionThreshold")
                 .map(millis -> Duration.ofMillis((Long) millis))
                 .or(() -> ask(OF_AGROAL + "leakTimeout").map(Duration.class::cast))
+                .or(() -> ask("getRemoveAbandonedTimeout").map(time -> Duration.ofSeconds(((Number) time).longValue())))
                 .filter(time -> time.compareTo(Duration.ZERO) > 0);
     }
 
