@@ -215,6 +215,8 @@ public final class NotificationListener {
 
     /** Returns false if others need the connection. */
     private boolean listen(SqlSession session, long until) throws SQLException {
+        // An open session keeps the watchdog's thread alive. The network timeout still limits LISTEN and UNLISTEN.
+        executor.connections().watchdog().forget(session);
         try (ListeningSession listening = new ListeningSession(session)) {
             try {
                 return receive(listening, until);

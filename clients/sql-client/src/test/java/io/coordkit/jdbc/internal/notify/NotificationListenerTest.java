@@ -63,10 +63,12 @@ class NotificationListenerTest {
                 .join();
     }
 
-    private static boolean hasThreadOfCoordkit(ThreadGroup group) {
+    private static List<String> threadsOfCoordkit(ThreadGroup group) {
         return Thread.getAllStackTraces().keySet().stream()
-                .anyMatch(thread -> group.equals(thread.getThreadGroup())
-                        && thread.getName().startsWith("coordkit"));
+                .filter(thread -> group.equals(thread.getThreadGroup()))
+                .map(Thread::getName)
+                .filter(name -> name.startsWith("coordkit"))
+                .toList();
     }
 
     @Test
@@ -126,19 +128,21 @@ class NotificationListenerTest {
 
         hints.listen("mail", woken::release);
 
-        Patiently.await("no threads", MAX_WAIT, () -> !hasThreadOfCoordkit(group));
+        Patiently.await("no threads", MAX_WAIT, () -> threadsOfCoordkit(group).isEmpty());
     }
 
     @Test
-    void poolThatIsClosedFirst_endsTheThread() {
+    void listener_needsOneThread_whichEndsIfThePoolIsClosedFirst() {
         ThreadGroup group = new ThreadGroup("closed-pool");
         HikariDataSource pool = database.pool(database.url, 10);
         database.hints(clientIn(group, pool), "public").listen("mail", woken::release);
         awaitWakeUp();
+        Patiently.await(
+                "one thread", MAX_WAIT, () -> threadsOfCoordkit(group).equals(List.of("coordkit-sql-listener")));
 
         pool.close();
 
-        Patiently.await("no threads", MAX_WAIT, () -> !hasThreadOfCoordkit(group));
+        Patiently.await("no threads", MAX_WAIT, () -> threadsOfCoordkit(group).isEmpty());
     }
 
     /** The pool's leak detection makes the listener exchange its connection every second. */
