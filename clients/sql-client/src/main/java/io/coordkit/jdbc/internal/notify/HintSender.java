@@ -155,10 +155,22 @@ final class HintSender {
         }
     }
 
+    /** A hint is not pending while a statement asks for its transaction. */
+    private boolean hasWork() {
+        if (!sending.tryLock()) {
+            return true;
+        }
+        try {
+            return !pending.isEmpty();
+        } finally {
+            sending.unlock();
+        }
+    }
+
     /** Sends the last hints, because a short program may end right after its commit. Waits only a moment for that. */
     void close() {
         loop.stop();
-        if (!pending.isEmpty() || sending.isLocked()) {
+        if (hasWork()) {
             try {
                 Uninterruptibly.get(
                         CompletableFuture.runAsync(() -> send(LONGEST_PAUSE), threads.perTask(THREAD)), CLOSE_WAIT);
