@@ -4,6 +4,7 @@ import static io.coordkit.product.fixtures.Bookshop.MAX_WAIT;
 import static io.coordkit.product.fixtures.Bookshop.PACKER;
 import static io.coordkit.product.fixtures.Bookshop.STOCK;
 import static io.coordkit.product.fixtures.Bookshop.note;
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -26,13 +27,22 @@ import io.coordkit.sql.SqlFence;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
+import io.coordkit.txn.Payload;
+import io.coordkit.txn.spi.BranchCall;
+import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.spi.InquiryReply;
+import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.spi.TxnOrigin;
 import io.coordkit.txn.tcc.OutsideCall;
 import io.coordkit.txn.tcc.OutsideSteps;
 import io.coordkit.txn.tcc.TccSteps;
+import io.coordkit.txn.twophase.XaDatabase;
+import io.coordkit.txn.twophase.XaParticipant;
 import java.io.IOException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -40,6 +50,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -54,6 +65,7 @@ import org.jspecify.annotations.Nullable;
 final class AllComponents implements AutoCloseable {
     private static final ParticipantType<String, Void> SEATS = ParticipantType.of("seats", Codec.text());
     private static final ParticipantType<String, String> CARD = ParticipantType.of("card", Codec.text(), Codec.text());
+    private static final ParticipantType<String, Void> LEDGER = ParticipantType.of("ledger", Codec.text());
     private static final SagaSignal<String> PAID = SagaSignal.named("paid", Codec.text());
     private static final SagaStep<String, String> PAYMENT =
             SagaStep.signal(PAID, Duration.ofHours(1), (step, book, paid) -> {});
@@ -117,6 +129,7 @@ final class AllComponents implements AutoCloseable {
                 setup().set("coordkit.two-phase.last-resource", "false").open()) {
             twoPhase(kit, "prepared");
         }
+        xaParticipant();
         expire();
         try (Coordkit kit = setup().set("coordkit.participants.reservation-ttl", "1s")
                 .set("coordkit.tcc.lease", "3s") // the purge follows each renewal
@@ -262,6 +275,28 @@ final class AllComponents implements AutoCloseable {
         assertThat(List.of(direct, other))
                 .allSatisfy(each -> assertThat(count(each, "effect WHERE what = '" + what + "'"))
                         .isEqualTo(ROUNDS));
+    }
+
+    private void xaParticipant() {
+        try (XaParticipant<String> ledger = XaParticipant.on(
+                        XaDatabase.of("ledger", Database.xa(url)),
+                        LEDGER,
+                        (step, entry) -> note(step.handle().getConnection(), entry))
+                .asks("shop", inquiry -> CompletableFuture.completedStage(new InquiryReply.Undecided()))
+                .open()) {
+            TxnOrigin origin = new TxnOrigin("shop", "shop/1", 1, Instant.now().plus(MAX_WAIT.multipliedBy(5)));
+            Payload entry = Payload.of("booked".getBytes(UTF_8));
+            for (int round = 0; round <= ROUNDS; round++) {
+                String gid = id();
+                Operation end = round == 0 ? Operation.CANCEL : Operation.CONFIRM;
+                for (Operation operation : List.of(Operation.TRY, end, end)) {
+                    assertThat(ledger.call(new BranchCall(gid, "1", "ledger", operation, 1, origin, entry, "")))
+                            .succeedsWithin(MAX_WAIT)
+                            .isInstanceOf(BranchReply.Done.class);
+                }
+            }
+        }
+        assertThat(effects("booked")).isEqualTo(ROUNDS);
     }
 
     private void sagas(Coordkit kit) throws Exception {

@@ -286,7 +286,7 @@ class ClosingInstanceTest {
         URI server = URI.create(url.substring("jdbc:".length()));
         TcpProxy network = lifetime.owns(TcpProxy.to(server.getPort()));
         XaDatabase database = XaDatabase.of(
-                        "ledger", WarehouseInstance.xa(url.replace(server.getAuthority(), network.address())))
+                        "ledger", Database.xa(url.replace(server.getAuthority(), network.address())))
                 .withPatience(Duration.ofSeconds(3))
                 .withAnswerTimeout(Duration.ofHours(1));
         XaParticipant<String> ledger = ledger(database, new AtomicInteger());
@@ -320,7 +320,7 @@ class ClosingInstanceTest {
     }
 
     private XaParticipant<String> ledger(Bookshop db, AtomicInteger runs) {
-        return ledger(XaDatabase.of("ledger", WarehouseInstance.xa(db.pool.getJdbcUrl())), runs);
+        return ledger(XaDatabase.of("ledger", Database.xa(db.pool.getJdbcUrl())), runs);
     }
 
     private XaParticipant<String> ledger(XaDatabase database, AtomicInteger runs) {

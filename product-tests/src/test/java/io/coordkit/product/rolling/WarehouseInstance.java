@@ -4,9 +4,9 @@ import static io.coordkit.product.fixtures.Bookshop.PACKER;
 import static io.coordkit.product.fixtures.Bookshop.STOCK;
 import static io.coordkit.product.fixtures.Bookshop.note;
 
-import com.mysql.cj.jdbc.MysqlXADataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.Coordkit;
+import io.coordkit.product.fixtures.Database;
 import io.coordkit.samples.service.Lifetime;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
@@ -20,8 +20,6 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
-import javax.sql.XADataSource;
-import org.postgresql.xa.PGXADataSource;
 
 /**
  * One instance of a warehouse. Its kit listens for TCC and sagas. Its participant of two-phase commit has a server of
@@ -51,7 +49,7 @@ final class WarehouseInstance implements AutoCloseable {
         pool.setJdbcUrl(database);
         pool.setMinimumIdle(0);
         XaParticipant<String> ledger = lifetime.owns(XaParticipant.on(
-                        XaDatabase.of("ledger", xa(database)),
+                        XaDatabase.of("ledger", Database.xa(database)),
                         LEDGER,
                         (step, book) -> work(step.handle().getConnection(), "booked", book))
                 .asks("shop", inquiry -> inquiries(shop).ask(inquiry))
@@ -86,17 +84,6 @@ final class WarehouseInstance implements AutoCloseable {
         note(connection, verb + " " + book);
         inStep.accept(this, book);
         return book;
-    }
-
-    static XADataSource xa(String url) {
-        if (url.startsWith("jdbc:postgresql:")) {
-            PGXADataSource source = new PGXADataSource();
-            source.setURL(url);
-            return source;
-        }
-        MysqlXADataSource source = new MysqlXADataSource();
-        source.setURL(url);
-        return source;
     }
 
     @Override
