@@ -198,7 +198,7 @@ class WakeUpsTest {
     @EnumSource
     void message_wakesItsDestination(Way way) throws Exception {
         assertArrives(id -> {
-            String key = way.ordinal() % 2 == 0 ? id : null;
+            String key = List.of(Way.PLAIN_JDBC, Way.SAGA_STEP, Way.LOCAL_WORK).contains(way) ? id : null;
             commit(way, id, connection -> sender.outbox().send(connection, "mail", key, Codec.text(), id));
         });
     }
