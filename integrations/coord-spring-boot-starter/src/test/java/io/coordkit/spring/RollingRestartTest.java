@@ -16,11 +16,13 @@ import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.http.HttpAccess;
 import io.coordkit.txn.saga.GuardedSagaParticipant;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -141,7 +143,7 @@ class RollingRestartTest {
                     .participant(STOCK, url, access)
                     .participant(PACKER, url, access)
                     .saga(SHIPMENT)
-                    .listen(new InetSocketAddress("127.0.0.1", 0), access)
+                    .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), access)
                     .open()) {
                 restartAll(
                         shop,
@@ -162,7 +164,7 @@ class RollingRestartTest {
         List<Future<?>> customers = List.of(customer(shop, "ann"), customer(shop, "bob"));
 
         for (int port : ports) {
-            ConfigurableApplicationContext old = warehouses.get(port);
+            ConfigurableApplicationContext old = Objects.requireNonNull(warehouses.get(port));
             Stock stock = old.getBean(Stock.class);
             stock.isSlow = true;
             try {
@@ -198,7 +200,7 @@ class RollingRestartTest {
     }
 
     private JdbcTemplate sql() {
-        return warehouses.get(ports.get(0)).getBean(JdbcTemplate.class);
+        return Objects.requireNonNull(warehouses.get(ports.get(0))).getBean(JdbcTemplate.class);
     }
 
     private Future<?> customer(Coordkit shop, String name) {

@@ -19,6 +19,7 @@ import io.coordkit.testkit.internal.HaProxy;
 import io.coordkit.testkit.server.FreePort;
 import io.coordkit.txn.Codec;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -41,6 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Three warehouses behind HAProxy are replaced one by one, while a shop orders. The proxy is told nothing. */
 @Tag("slow")
+@SuppressWarnings("NullAway.Init") // each test deploys its services
 class RollingUpdateTest {
     private static final Saga<String> SHIPMENT = Saga.named("shipment", 1, Codec.text())
             .step(SagaStep.<String, String, String>remote("pack", PACKER, (step, book) -> book));
@@ -184,7 +186,7 @@ class RollingUpdateTest {
     }
 
     private static boolean listens(int port) {
-        try (Socket socket = new Socket("127.0.0.1", port)) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return socket.isConnected();
         } catch (IOException refused) {
             return false;

@@ -13,6 +13,7 @@ import io.coordkit.testkit.server.EtcdServer;
 import io.coordkit.testkit.server.FreePort;
 import io.coordkit.testkit.server.PostgreSqlServer;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,6 +21,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jdbi.v3.core.Handle;
@@ -97,6 +99,7 @@ class InventoriesBehindProxyTest {
     }
 
     private void stopDuringSlowStep(int port, String stock) {
+        RunningService inventory = Objects.requireNonNull(inventories.get(port));
         CompletableFuture<Void> stopped;
         try (Handle blocker = Jdbi.open(stock)) {
             blocker.begin().execute("LOCK TABLE products IN EXCLUSIVE MODE");
@@ -107,7 +110,7 @@ class InventoriesBehindProxyTest {
                                     + " AND relation = CAST('products' AS regclass)")
                             .mapTo(Boolean.class)
                             .one());
-            stopped = CompletableFuture.runAsync(inventories.get(port)::close, task -> new Thread(task).start());
+            stopped = CompletableFuture.runAsync(inventory::close, task -> new Thread(task).start());
             Patiently.await("the shutdown has begun", MAX_WAIT, () -> !listens(port));
             blocker.rollback();
         }
@@ -115,7 +118,7 @@ class InventoriesBehindProxyTest {
     }
 
     private static boolean listens(int port) {
-        try (Socket socket = new Socket("127.0.0.1", port)) {
+        try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
             return socket.isConnected();
         } catch (IOException refused) {
             return false;
