@@ -1,9 +1,12 @@
 package io.coordkit.txn.internal;
 
+import io.coordkit.CoordException.Kind;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.internal.logging.StackTraces;
 import io.coordkit.internal.logging.Throttle;
 import io.coordkit.txn.ParticipantBusyException;
+import io.coordkit.txn.TxnException;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
@@ -53,6 +56,13 @@ public final class ServerFailures {
                 .findFirst()
                 .orElseGet(() -> name(chain.get(chain.size() - 1)));
         return "The " + who + " failed with " + cause + "; its service has logged the cause";
+    }
+
+    /** As {@link #forCaller}, but a log that rejects the query says why. That reason tells which setting is wrong. */
+    public static String forOutcomeQuery(Throwable failure) {
+        return failure instanceof TxnException own && own.kind() == Kind.NOT_CONFIGURED && own.getCause() == null
+                ? SecretMasking.hide(LogText.brief(own))
+                : forCaller("transaction log", failure);
     }
 
     private static Optional<String> sqlState(Throwable failure) {

@@ -59,7 +59,7 @@ final class OutcomeService extends OutcomesGrpc.OutcomesImplBase {
                         : failure;
                 failures.report("Inquiry gid=" + inquiry.gid() + " branch=" + inquiry.branch(), cause);
                 answer.onError(Status.UNKNOWN
-                        .withDescription(ServerFailures.forCaller("transaction log", cause))
+                        .withDescription(ServerFailures.forOutcomeQuery(cause))
                         .asException());
             } else {
                 answer.onNext(message(reply));

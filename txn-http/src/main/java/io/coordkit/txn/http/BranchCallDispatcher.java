@@ -100,7 +100,7 @@ final class BranchCallDispatcher {
 
     private HttpAnswer failed(Inquiry inquiry, Throwable cause) {
         failedInquiries.report("Inquiry gid=" + inquiry.gid() + " branch=" + inquiry.branch(), cause);
-        return HttpAnswer.error(500, ServerFailures.forCaller("transaction log", cause));
+        return HttpAnswer.error(500, ServerFailures.forOutcomeQuery(cause));
     }
 
     /** Applications can write their own endpoints. If such an endpoint throws or returns null, the stage fails. */
