@@ -63,7 +63,7 @@ public final class NamedLogs {
     /** Asks all at once, so that a silent log does not delay the answer. */
     private static CompletionStage<InquiryReply> askAll(Map<String, InquiryEndpoint> logs, Inquiry inquiry) {
         CompletableFuture<InquiryReply> answer = new CompletableFuture<>();
-        Map<String, String> failures = new ConcurrentSkipListMap<>();
+        Map<String, Throwable> failures = new ConcurrentSkipListMap<>();
         logs.forEach((name, log) -> CompletableFuture.completedStage(inquiry)
                 .thenCompose(log::ask)
                 .whenComplete((reply, failure) -> {
@@ -71,16 +71,28 @@ public final class NamedLogs {
                         answer.complete(reply);
                         return;
                     }
-                    failures.put(name, String.valueOf(cause(failure).getMessage()));
+                    failures.put(name, cause(failure));
                     if (failures.size() == logs.size()) {
-                        answer.completeExceptionally(new TxnException(
-                                "There is no inquiry endpoint for the log '" + UNNAMED + "' of coordinator '"
-                                        + inquiry.origin().coordinator() + "', and no log with a later name has"
-                                        + " answered for it. Check the participant's asks(...). Failures: " + failures,
-                                null));
+                        answer.completeExceptionally(unanswered(inquiry, failures));
                     }
                 }));
         return answer;
+    }
+
+    /** If every log has rejected the mark, a setting is wrong. Otherwise the right log may be among those that failed. */
+    private static TxnException unanswered(Inquiry inquiry, Map<String, Throwable> failures) {
+        Map<String, String> reasons = new TreeMap<>();
+        failures.forEach((name, failure) -> reasons.put(name, String.valueOf(failure.getMessage())));
+        Throwable outage = failures.values().stream()
+                .filter(failure -> !isForeign(failure))
+                .findFirst()
+                .orElse(null);
+        return new TxnException(
+                outage == null ? CoordException.Kind.NOT_CONFIGURED : CoordException.Kind.OUTCOME_UNKNOWN,
+                "There is no inquiry endpoint for the log '" + UNNAMED + "' of coordinator '"
+                        + inquiry.origin().coordinator() + "', and no log with a later name has answered for it."
+                        + " Check the participant's asks(...). Failures: " + reasons,
+                outage);
     }
 
     private static boolean hasMark(TxnOrigin origin) {

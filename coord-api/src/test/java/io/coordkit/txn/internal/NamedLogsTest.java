@@ -73,4 +73,17 @@ class NamedLogsTest {
         assertThatThrownBy(() -> ask(Map.of("billing", FOREIGN, "shop", DOWN)).getNow(CONFIRM))
                 .hasMessageContaining("billing=NOT_CONFIGURED, shop=UNREACHABLE");
     }
+
+    @Test
+    void aRemoteParticipant_learnsWhyItsMarkIsRejected_butNoMessageOfAnOutage() {
+        assertThat(toldToCaller(Map.of("billing", FOREIGN, "shop", FOREIGN))).contains("billing=NOT_CONFIGURED");
+        assertThat(toldToCaller(Map.of("billing", FOREIGN, "shop", DOWN)))
+                .startsWith("The transaction log failed with TxnException;");
+    }
+
+    private static String toldToCaller(Map<String, InquiryEndpoint> logs) {
+        return ask(logs)
+                .handle((reply, failure) -> ServerFailures.forOutcomeQuery(failure))
+                .join();
+    }
 }
