@@ -61,7 +61,7 @@ class ConnectionRuleTest {
 
     @Test
     void onABarePool_noChoiceTakesARoundTrip() {
-        assertThat(possibleChoices("SPARE_RESERVED", "WRAPPED MANAGER_BORROWS EMBEDDED_FILE UNSEEN_JTA"))
+        assertThat(possibleChoices("HAS_RESERVED", "WRAPPED MANAGER_BORROWS EMBEDDED_FILE UNSEEN_JTA"))
                 .containsOnly(Choice.POOL_DIRECTLY, Choice.POOL_BY_OTHER_THREAD, Choice.RESERVED_FIRST);
     }
 
@@ -72,14 +72,14 @@ class ConnectionRuleTest {
             OWN_WRITES UNSEEN_JTA                                      | THREAD_OF_COORDINATOR
             STEP OWN_SOURCE                                            | POOL_DIRECTLY
             STEP OWN_THREAD                                            | POOL_DIRECTLY
-            STEP OWN_THREAD SPARE_RESERVED POOL_HAS_IDLE               | POOL_DIRECTLY
-            STEP OWN_THREAD SPARE_RESERVED                             | POOL_BY_OTHER_THREAD
+            STEP OWN_THREAD HAS_RESERVED POOL_HAS_IDLE                 | POOL_DIRECTLY
+            STEP OWN_THREAD HAS_RESERVED                               | POOL_BY_OTHER_THREAD
             STEP OWN_THREAD UNSEEN_JTA                                 | POOL_BY_OTHER_THREAD
             STEP POOL_HAS_IDLE                                         | POOL_BY_OTHER_THREAD
             OWN_THREAD HOOK WRAPPED                                    | POOL_BY_OTHER_THREAD
-            STEP OWN_THREAD SPARE_RESERVED POOL_HAS_IDLE BEYOND_BUDGET | SPARE_FIRST
-            STEP OWN_THREAD SPARE_RESERVED POOL_EXHAUSTED              | SPARE_FIRST
-            RENEWAL OWN_THREAD SPARE_RESERVED POOL_HAS_IDLE            | SPARE_FIRST
+            STEP OWN_THREAD HAS_RESERVED POOL_HAS_IDLE BEYOND_BUDGET   | RESERVED_FIRST
+            STEP OWN_THREAD HAS_RESERVED POOL_EXHAUSTED                | RESERVED_FIRST
+            RENEWAL OWN_THREAD HAS_RESERVED POOL_HAS_IDLE              | RESERVED_FIRST
             """)
     void facts_giveTheirChoice(String names, Choice choice) {
         assertThat(ConnectionRule.choose(facts(names))).isEqualTo(choice);
