@@ -6,26 +6,32 @@ import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.spi.InquiryReply;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * In a cursor, MySQL cuts a database's name to 34 characters. A hash of that name finds the owner of prepared branches.
+ * In a cursor, some versions of MySQL cut a database's name, for example to 34 characters. A hash of that name finds the
+ * owner of prepared branches.
  */
 @Tag("conformance")
 class CutSchemaNameTest {
     private static final String CURSOR = "&useCursorFetch=true&defaultFetchSize=1";
 
     @Test
-    void owner_isTheSameWithACursor_alsoIfItWasStoredUnderTheCutName() {
+    void owner_isTheSameWithACursor_alsoIfItWasStoredUnderTheCutName() throws SQLException {
         try (TestShop shop = new TestShop(Servers.shared().mySql()::createDatabase)) {
             List<String> owners = ownersAfterStart(shop, "");
             assertThat(ownersAfterStart(shop, CURSOR)).hasSize(1).isEqualTo(owners);
 
             shop.execute("UPDATE coordkit_xa_resource SET home = REPLACE(home, '%s', '%s')"
-                    .formatted(hash(shop.name()), hash(shop.name().substring(0, 34))));
+                    .formatted(hash(shop.name()), hash(nameInACursor(shop))));
             assertThat(ownersAfterStart(shop, CURSOR)).isEqualTo(owners);
         }
     }
@@ -37,6 +43,16 @@ class CutSchemaNameTest {
                 .open()
                 .close();
         return shop.query("SELECT name FROM coordkit_xa_resource WHERE home LIKE 'owner for %'");
+    }
+
+    private static String nameInACursor(TestShop shop) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(shop.url() + CURSOR);
+                PreparedStatement query = connection.prepareStatement(
+                        "SELECT IF(@@lower_case_table_names = 0, SCHEMA(), LOWER(SCHEMA()))");
+                ResultSet row = query.executeQuery()) {
+            assertThat(row.next()).isTrue();
+            return row.getString(1);
+        }
     }
 
     private static String hash(String name) {
