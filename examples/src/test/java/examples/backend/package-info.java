@@ -1,0 +1,4 @@
+@NullMarked
+package examples.backend;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,4 @@
+@NullMarked
+package examples.manual;
+
+import org.jspecify.annotations.NullMarked;

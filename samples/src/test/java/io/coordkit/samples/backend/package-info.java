@@ -1,4 +1,0 @@
-@NullMarked
-package io.coordkit.samples.backend;
-
-import org.jspecify.annotations.NullMarked;

@@ -1,4 +1,0 @@
-@NullMarked
-package io.coordkit.samples.manual;
-
-import org.jspecify.annotations.NullMarked;
