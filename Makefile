@@ -98,7 +98,7 @@ release: ## stage a signed release for Maven Central in target/release; docs/con
 
 settings: ## write the tables of docs/reference/settings.md and Spring's metadata from the declared settings
 	$(MVN) -q -pl coord-api -am compile
-	java -cp coord-api/target/classes integrations/coord-spring-boot-starter/src/test/java/io/coordkit/spring/SettingsPage.java
+	java -cp coord-api/target/classes integrations/coord-spring/src/test/java/io/coordkit/spring/SettingsPage.java
 
 format: ## format all sources and poms
 	$(MVN) -q -pl '!coord-bom' com.diffplug.spotless:spotless-maven-plugin:3.11.0:apply

@@ -15,7 +15,6 @@
   <description>Locks, ids and transactions as beans of a Spring Boot 4 application</description>
 
   <properties>
-    <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
     <module.name>io.coordkit.spring.boot4</module.name>
     <!-- Spring Boot chooses the versions, as in applications. Some are older than those of other modules. -->
     <enforcer.skip>true</enforcer.skip>
@@ -339,7 +338,7 @@
 
   <profiles>
     <profile>
-      <!-- Runs the tests with the other supported version: scripts/run-tests integrations/coord-spring-boot-starter -Dboot=4.1 -->
+      <!-- Runs the tests with the other supported version: scripts/run-tests coord-spring-boot-starter -Dboot=4.1 -->
       <id>boot-4.1</id>
       <activation>
         <property>
@@ -355,37 +354,41 @@
       </properties>
     </profile>
     <profile>
-      <!-- Compiles the tests of suspend functions. -->
-      <id>kotlin-tests</id>
+      <!-- Without tests, the jar with the tests of coord-spring does not exist. -->
+      <id>shared-tests</id>
       <activation>
         <property>
           <name>!maven.test.skip</name>
         </property>
       </activation>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.jetbrains.kotlin</groupId>
-            <artifactId>kotlin-maven-plugin</artifactId>
-            <version>2.4.21</version>
-            <executions>
-              <execution>
-                <goals>
-                  <goal>test-compile</goal>
-                </goals>
-                <!-- After the Java classes that these tests use. -->
-                <phase>process-test-classes</phase>
-                <configuration>
-                  <jvmTarget>17</jvmTarget>
-                  <sourceDirs>
-                    <sourceDir>${project.basedir}/../coord-spring-boot-starter/src/test/kotlin</sourceDir>
-                  </sourceDirs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-        </plugins>
-      </build>
+      <dependencies>
+        <dependency>
+          <groupId>io.coordkit</groupId>
+          <artifactId>coord-spring</artifactId>
+          <version>${project.version}</version>
+          <type>test-jar</type>
+          <scope>test</scope>
+        </dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- Runs the tests of coord-spring again, with Spring Boot 4. make soak includes those with the tag "one-boot". -->
+      <id>platforms</id>
+      <properties>
+        <dependenciesToScan>io.coordkit:coord-spring:test-jar</dependenciesToScan>
+        <test.groups>!one-boot</test.groups>
+      </properties>
+    </profile>
+    <profile>
+      <id>all-suites</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <dependenciesToScan>io.coordkit:coord-spring:test-jar</dependenciesToScan>
+      </properties>
     </profile>
   </profiles>
 </project>

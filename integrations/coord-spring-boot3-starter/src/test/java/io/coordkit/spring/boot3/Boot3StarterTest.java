@@ -1,0 +1,46 @@
+package io.coordkit.spring.boot3;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import io.coordkit.spring.internal.RequiredBoot;
+import io.coordkit.testkit.Patiently;
+import java.time.Duration;
+import org.junit.jupiter.api.Test;
+import org.springframework.boot.SpringApplication;
+import org.springframework.boot.WebApplicationType;
+import org.springframework.boot.actuate.health.HealthIndicator;
+import org.springframework.boot.actuate.health.Status;
+import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
+import org.springframework.context.ConfigurableApplicationContext;
+
+/** What this starter adds to coord-spring. */
+class Boot3StarterTest {
+    private final SpringApplication application = new SpringApplication(Application.class);
+
+    @EnableAutoConfiguration
+    static class Application {}
+
+    @Test
+    void application_getsTheHealthIndicator() {
+        application.setWebApplicationType(WebApplicationType.NONE);
+        try (ConfigurableApplicationContext context = application.run("--coordkit.locks.uri=memory:health")) {
+            HealthIndicator indicator = context.getBean("coordkitHealthIndicator", HealthIndicator.class);
+            Patiently.await(
+                    "health",
+                    Duration.ofMinutes(1),
+                    () -> Status.UP.equals(indicator.health().getStatus()));
+            assertThat(indicator.health().getDetails()).isNotEmpty();
+        }
+    }
+
+    @Test
+    void anotherSpringBoot_isRejectedWithTheRightStarter() {
+        assertThat(application.getInitializers())
+                .filteredOn(RequiredBoot.class::isInstance)
+                .map(RequiredBoot.class::cast)
+                .singleElement()
+                .satisfies(check -> assertThatThrownBy(() -> check.require("4.2.0"))
+                        .hasMessageEndingWith("Replace it with coord-spring-boot-starter"));
+    }
+}

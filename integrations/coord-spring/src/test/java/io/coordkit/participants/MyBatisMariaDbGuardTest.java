@@ -1,0 +1,27 @@
+package io.coordkit.participants;
+
+import java.util.Optional;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+
+@SuppressWarnings("NullAway.Init") // start, before all tests
+@Tag("platform")
+@Tag("one-boot")
+class MyBatisMariaDbGuardTest extends BeanContract {
+    private static Database database;
+
+    MyBatisMariaDbGuardTest() {
+        super(database);
+    }
+
+    @BeforeAll
+    static void start() throws Exception {
+        database = Database.onMariaDb(Library.MYBATIS);
+    }
+
+    @AfterAll
+    static void stop() {
+        Optional.ofNullable(database).ifPresent(opened -> opened.beans().close());
+    }
+}

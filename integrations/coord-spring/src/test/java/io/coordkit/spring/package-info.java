@@ -1,0 +1,4 @@
+@NullMarked
+package io.coordkit.spring;
+
+import org.jspecify.annotations.NullMarked;
