@@ -73,25 +73,26 @@
     <assertj.version>3.27.7</assertj.version>
     <atomikos.version>6.0.0</atomikos.version>
     <byte-buddy.version>1.18.17</byte-buddy.version>
-    <caffeine.version>3.2.4</caffeine.version>
+    <caffeine.version>3.3.1</caffeine.version>
     <checker-qual.version>3.55.1</checker-qual.version>
     <commons-dbcp2.version>2.14.0</commons-dbcp2.version>
     <commons-io.version>2.22.0</commons-io.version>
     <cosid.version>4.1.1</cosid.version>
     <curator.version>5.9.0</curator.version>
-    <zookeeper.version>3.9.6</zookeeper.version>
+    <zookeeper.version>3.9.7</zookeeper.version>
     <druid.version>1.2.27</druid.version>
     <dynamic-datasource.version>4.5.0</dynamic-datasource.version>
     <embedded-redis.version>0.9.1</embedded-redis.version>
     <error-prone.version>2.42.0</error-prone.version>
     <fastcsv.version>4.4.0</fastcsv.version>
     <gson.version>2.15.0</gson.version>
-    <guava.version>33.6.0-jre</guava.version>
-    <h2.version>2.4.240</h2.version>
-    <hibernate.version>7.4.15.Final</hibernate.version>
+    <guava.version>33.8.0-jre</guava.version>
+    <h2.version>2.6.260</h2.version>
+    <hibernate.version>7.4.18.Final</hibernate.version>
     <hikari.version>7.1.0</hikari.version>
-    <jackson.version>2.21.9</jackson.version>
-    <jackson3.version>3.1.8</jackson3.version>
+    <!-- Both are the lines with long-term support. -->
+    <jackson.version>2.21.10</jackson.version>
+    <jackson3.version>3.1.10</jackson3.version>
     <jacoco.version>0.8.16</jacoco.version>
     <japicmp.version>0.26.2</japicmp.version>
     <javalin.version>7.3.0</javalin.version>
@@ -107,7 +108,7 @@
     <!-- The oldest supported version, that of Spring Boot 3.5. -->
     <micrometer.version>1.15.12</micrometer.version>
     <mybatis-plus.version>3.5.17</mybatis-plus.version>
-    <mysql.version>9.7.0</mysql.version>
+    <mysql.version>26.10.0</mysql.version>
     <narayana.version>7.3.3.Final</narayana.version>
     <nullaway.version>0.14.3</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
@@ -117,19 +118,19 @@
     <postgresql.version>42.7.15</postgresql.version>
     <progressbar.version>0.10.2</progressbar.version>
     <!-- The same as in coord-bom. -->
-    <protobuf.version>4.36.2</protobuf.version>
+    <protobuf.version>4.37.1</protobuf.version>
     <!-- Generated code needs libraries at least as new as its generators. These are the oldest supported versions, those of Quarkus 3.33. -->
     <protoc.version>4.33.2</protoc.version>
     <protoc-gen-grpc.version>1.79.0</protoc-gen-grpc.version>
-    <redisson.version>4.7.0</redisson.version>
+    <redisson.version>4.8.0</redisson.version>
     <resilience4j.version>2.4.0</resilience4j.version>
     <selenium.version>4.53.0</selenium.version>
     <shedlock.version>6.6.1</shedlock.version>
     <slf4j.version>2.0.20</slf4j.version>
-    <spring-data-redis.version>4.2.0</spring-data-redis.version>
-    <spring-integration.version>7.2.0</spring-integration.version>
+    <spring-data-redis.version>4.2.1</spring-data-redis.version>
+    <spring-integration.version>7.2.1</spring-integration.version>
     <testcontainers.version>2.0.5</testcontainers.version>
-    <tomcat.version>11.0.29</tomcat.version>
+    <tomcat.version>11.0.30</tomcat.version>
 
     <!-- Where the tests' servers come from: processes start in a tenth of the time that containers need. -->
     <coordkit.servers>environment,processes,containers</coordkit.servers>

@@ -19,9 +19,7 @@
     <!-- That of Spring Data Redis. -->
     <lettuce.version>7.9.0.RELEASE</lettuce.version>
     <!-- Peers are measured in their newest version. Redisson has the one that lock-redis brings. -->
-    <spring-boot.version>4.2.0</spring-boot.version>
-    <spring-data-redis.version>4.2.1</spring-data-redis.version>
-    <spring-integration.version>7.2.1</spring-integration.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <spring-modulith.version>2.1.1</spring-modulith.version>
     <bench>.*</bench>
     <maven.deploy.skip>true</maven.deploy.skip>

@@ -16,7 +16,7 @@
   <properties>
     <compatibility.skip>true</compatibility.skip>
     <!-- Not in the parent's dependencyManagement, where it would replace the version of Spring Boot. -->
-    <logback.version>1.6.8</logback.version>
+    <logback.version>1.6.10</logback.version>
     <module.name>io.coordkit.samples</module.name>
     <forkCount>${test.forks}</forkCount>
   </properties>

@@ -18,11 +18,11 @@
     <module.name>io.coordkit.spring.boot4</module.name>
     <!-- Spring Boot chooses the versions, as in applications. Some are older than those of other modules. -->
     <enforcer.skip>true</enforcer.skip>
-    <spring-boot.version>4.2.0</spring-boot.version>
+    <spring-boot.version>4.2.1</spring-boot.version>
     <!-- Those of that version of Spring Boot. -->
     <lettuce.version>7.8.0.RELEASE</lettuce.version>
-    <micrometer.version>1.18.0</micrometer.version>
-    <netty.version>4.2.20.Final</netty.version>
+    <micrometer.version>1.18.1</micrometer.version>
+    <netty.version>4.2.22.Final</netty.version>
   </properties>
 
   <dependencyManagement>
