@@ -1,9 +1,5 @@
 # Needs JDK 17 or later, git and a network. Everything else is downloaded.
 MVN := ./mvnw -B
-RELEASED = $(shell awk '/^[a-z]/ { print $$1 "@released" }' compatibility/released/tests.txt)
-# make test leaves these to make test-platforms: the modules that only repeat, and the tests with the tag "platform" in other modules.
-REPEATING = coord-spring-boot3-starter redis-lettuce lock-zookeeper id-store-zookeeper id-store-etcd examples/spring examples/kafka examples/quarkus
-TAGGED = $(shell grep -rlF 'Tag("platform")' */src/test */*/src/test | sed 's|/src/test/.*|@platform|' | sort -u)
 
 .PHONY: help demo compose-demo check lint test test-platforms compatibility maven conformance conformance-table soak faults coverage mutations bench coordctl format settings docs docs-test javadoc release
 
@@ -29,17 +25,16 @@ lint: ## check the format, warnings, null safety and the released API; MODULE=lo
 
 test: maven ## test every rule once; MODULE=lock-redis tests one module, with its repetitions
 	@scripts/with-progress 'echo "installing the servers"' scripts/install-test-servers
-	$(if $(MODULE),,WITHOUT_MODULES='$(subst $() ,|,@newest other-libraries $(REPEATING))') \
-		scripts/run-tests $(MODULE) '-Dtest.groups=!compatibility$(if $(MODULE),,&!platform)'
+	scripts/run-tests $(if $(MODULE),$(MODULE) '-Dtest.groups=!compatibility')
 
 compatibility: ## run the last release's examples and contracts on the current modules, and the tests beside releases and other libraries
 	scripts/released-jars
 	scripts/install-test-servers
-	scripts/run-tests compatibility other-libraries txn-core txn-2pc $(RELEASED) -Dtest.groups=compatibility -Dtest.forks=1
+	scripts/run-tests -Pcompatibility
 
 test-platforms: ## repeat rules on further servers, clients and frameworks, on the newest JDK, and with the oldest client libraries
 	scripts/install-test-servers
-	scripts/run-tests $(REPEATING) $(TAGGED) coord-memory@newest coord-spring-boot-starter@newest -Dtest.forks=1
+	scripts/run-tests -Pplatforms
 	scripts/test-oldest-clients
 
 conformance: maven ## run all contracts on servers in containers, or on local ones without Docker; BACKEND=lock-etcd checks one backend; VERSIONS=oldest chooses the oldest servers; CONFORMANCE=--short leaves out repetitions
@@ -53,18 +48,17 @@ conformance-table: ## write the table of docs/guides/conformance.md from the res
 soak: ## run everything at full size and with new seeds, then make faults and make conformance; SOAK='id-segment -Dcoordkit.soak.ids=1000000' runs only one module
 	scripts/released-jars
 	scripts/install-test-servers --soak
-	MODULES_AT_ONCE=$(or $(MODULES_AT_ONCE),3) scripts/run-tests $(SOAK) -Dcoordkit.full=true -Dtest.jvm= -Dtest.excludedGroups='conformance|faults'
-	$(if $(SOAK),,scripts/run-tests integrations/coord-spring-boot-starter -Dboot=4.1)
-	$(if $(SOAK),,scripts/run-tests $(RELEASED))
+	MODULES_AT_ONCE=$(or $(MODULES_AT_ONCE),3) scripts/run-tests $(SOAK) -Pall-suites -Psoak -Dcoordkit.full=true
+	$(if $(SOAK),,scripts/run-tests coord-spring-boot-starter -Dboot=4.1)
+	$(if $(SOAK),,$(MAKE) compatibility)
 	$(if $(SOAK),,$(MAKE) faults FAULTS=$(or $(FAULTS),PT10M))
 	$(if $(SOAK),,$(MAKE) conformance)
 
 faults: ## test locks and their peers under faults, repeatedly for FAULTS=PT10M per lock, and print the table of docs/contributors/guarantees.md; SERVERS=containers uses containers
 	scripts/install-test-servers
 	rm -f */target/lock-faults.md */*/target/lock-faults.md
-	scripts/run-tests lock-redis lock-redlock redis-lettuce lock-etcd lock-zookeeper lock-sql -Dcoordkit.full=true -Dtest.jvm= -Dtest.groups=faults \
-		-Dtest.excludedGroups=$(if $(filter containers,$(SERVERS)),,conformance) $(if $(SERVERS),-Dcoordkit.servers=$(SERVERS)) \
-		-Dcoordkit.soak.faults=$(or $(FAULTS),PT0S)
+	scripts/run-tests -Pfaults -Dcoordkit.full=true -Dcoordkit.soak.faults=$(or $(FAULTS),PT0S) \
+		$(if $(SERVERS),-Dcoordkit.servers=$(SERVERS)) $(if $(filter containers,$(SERVERS)),-Dtest.excludedGroups=)
 	scripts/fault-table
 
 coverage: ## run the tests with JaCoCo, and write one report to target/coverage; MODULE=lock-redis measures one module

@@ -158,9 +158,11 @@
     <!-- The jars of the last release. scripts/released-jars provides them. -->
     <released.jars>${maven.multiModuleProjectDirectory}/target/released/3f231660</released.jars>
 
-    <!-- The JUnit tags to run; see docs/contributors/tests.md. -->
+    <!-- The JUnit tags of make test. Profiles select the other suites; see docs/contributors/tests.md. -->
     <test.groups />
-    <test.excludedGroups>soak,conformance,topology,variant</test.excludedGroups>
+    <test.excludedGroups>${test.rareGroups},platform,compatibility</test.excludedGroups>
+    <!-- Only make soak and make conformance run these. -->
+    <test.rareGroups>soak,conformance,topology,variant</test.rareGroups>
   </properties>
 
   <dependencyManagement>
@@ -736,6 +738,60 @@
         <module>examples/quarkus</module>
         <module>examples/spring</module>
       </modules>
+    </profile>
+    <!-- The tests of make test, make test-platforms and make compatibility. A test that -Dtest names may be in any of them. -->
+    <profile>
+      <id>all-suites</id>
+      <activation>
+        <property>
+          <name>test</name>
+        </property>
+      </activation>
+      <properties>
+        <test.excludedGroups>${test.rareGroups}</test.excludedGroups>
+      </properties>
+    </profile>
+    <!-- make check -->
+    <profile>
+      <id>quick</id>
+      <properties>
+        <coordkit.servers>none</coordkit.servers>
+        <skipITs>true</skipITs>
+        <test.excludedGroups>${test.rareGroups},slow,compatibility</test.excludedGroups>
+      </properties>
+    </profile>
+    <!-- make test-platforms -->
+    <profile>
+      <id>platforms</id>
+      <properties>
+        <test.groups>platform</test.groups>
+        <test.excludedGroups>${test.rareGroups}</test.excludedGroups>
+      </properties>
+    </profile>
+    <!-- make compatibility -->
+    <profile>
+      <id>compatibility</id>
+      <properties>
+        <test.groups>compatibility</test.groups>
+        <test.excludedGroups>${test.rareGroups}</test.excludedGroups>
+      </properties>
+    </profile>
+    <!-- make soak, together with all-suites -->
+    <profile>
+      <id>soak</id>
+      <properties>
+        <test.excludedGroups>conformance,faults</test.excludedGroups>
+        <test.jvm />
+      </properties>
+    </profile>
+    <!-- make faults -->
+    <profile>
+      <id>faults</id>
+      <properties>
+        <test.groups>faults</test.groups>
+        <test.excludedGroups>conformance</test.excludedGroups>
+        <test.jvm />
+      </properties>
     </profile>
     <profile>
       <id>ci</id>

@@ -41,6 +41,7 @@ import org.apache.kafka.common.serialization.StringSerializer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.AutoClose;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -53,6 +54,7 @@ import org.springframework.kafka.annotation.KafkaListener;
 import org.springframework.kafka.listener.DefaultErrorHandler;
 
 /** The code of the manual's page on Kafka works on a real broker, also after the failures that the page names. */
+@Tag("platform")
 class OrdersTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(3);
     private static final String TRANSACTIONS = "transaction-id-prefix=shop-";

@@ -24,12 +24,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The packaged application as a real process, with Quarkus's own class loader, pool and transaction manager. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag("platform")
 class BoxOfficeIT {
     private static final Duration MAX_WAIT = Duration.ofMinutes(3);
     private static final int CUSTOMERS = 30;

@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.coordkit.txn.tcc.ConfirmList;
 import jakarta.persistence.EntityManager;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 
 /** The manual's recipes for JPA, in a real test slice. */
+@Tag("platform")
 class JpaSliceTest extends SliceTestExample {
     @Test
     void aLoopOverSingleConfirms_losesNoSale(@Autowired EntityManager entities) {

@@ -16,12 +16,14 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.context.ApplicationContext;
 import org.springframework.util.StringUtils;
 
 /** A reader can paste the beans of all pages into one application. */
+@Tag("platform")
 class ManualBeansTest extends SpringTestExample {
     private static final Path DOCS = Path.of("../../docs");
     private static final Pattern BEAN = Pattern.compile(

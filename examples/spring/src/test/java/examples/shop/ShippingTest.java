@@ -5,12 +5,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.coordkit.Coordkit;
 import io.coordkit.saga.Saga;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.annotation.Autowired;
 import org.springframework.boot.test.context.SpringBootTest;
 
 /** Tests a saga and its message as an application would: with the real parts, on an embedded database. */
 @SpringBootTest(properties = {"spring.config.name=shop", "EXAMPLE_SECRET=the-secret-of-this-test"})
+@Tag("platform")
 class ShippingTest {
     @Autowired
     Coordkit kit;

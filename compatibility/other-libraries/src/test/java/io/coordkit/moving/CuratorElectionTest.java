@@ -8,8 +8,10 @@ import io.coordkit.lock.zookeeper.ZooKeeperLocks;
 import java.util.concurrent.CountDownLatch;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.leader.LeaderLatch;
+import org.junit.jupiter.api.Tag;
 
 /** In the intermediate version, only Curator's leader joins the election of Coordkit. */
+@Tag("compatibility")
 class CuratorElectionTest extends RollingDeploy {
     @Override
     Instance oldVersion() {

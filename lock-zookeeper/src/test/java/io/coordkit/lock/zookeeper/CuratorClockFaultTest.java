@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Curator's own lock, for comparison, on a ZooKeeper whose wall clock is set. */
 @Tag("soak")
+@Tag("platform")
 class CuratorClockFaultTest extends ZooKeeperClockFaultTest {
 
     @Override

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Curator's own InterProcessMutex under the same faults, for comparison, with a session as long as the TTL. */
 @Tag("soak")
+@Tag("platform")
 class CuratorFaultTest extends ZooKeeperFaultTest {
 
     /** Without the fault that needs fair locks, which Curator does not offer as an option. */

@@ -13,9 +13,11 @@ import java.util.concurrent.TimeoutException;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The first requests for many locks, on a server that has no node of Coordkit yet. */
+@Tag("platform")
 class FirstRequestsTest {
     private static final Duration SESSION = Duration.ofSeconds(30);
     private static final int LOCKS = 50;

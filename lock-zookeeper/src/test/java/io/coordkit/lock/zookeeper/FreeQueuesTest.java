@@ -3,8 +3,10 @@ package io.coordkit.lock.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.lock.zookeeper.QueueNode.Node;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("platform")
 class FreeQueuesTest {
     private static final long SESSION = 7;
     private static final String QUEUE = "/queue";

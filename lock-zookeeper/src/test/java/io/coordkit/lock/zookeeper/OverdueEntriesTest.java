@@ -10,8 +10,10 @@ import io.coordkit.zookeeper.internal.ZooKeeperAddress;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("platform")
 class OverdueEntriesTest {
     private static final Duration SESSION = Duration.ofSeconds(60);
     private static final Duration SHORT = Duration.ofSeconds(1);

@@ -11,8 +11,10 @@ import io.coordkit.testkit.server.ZooKeeperServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 
 /** An overloaded ZooKeeper answers late. The answer still renews the lock. */
+@Tag("platform")
 class SlowRenewalTest {
     private static final Duration LONGER_THAN_OTHER_CALLS_MAY_TAKE = Duration.ofMillis(3_500);
 

@@ -25,12 +25,14 @@ import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Applications that share a ZooKeeper through key prefixes and accounts, and passwords that change. */
+@Tag("platform")
 class ZooKeeperAccountsTest {
     private static final Duration MAX_WAIT = ofSeconds(60);
     private static ZooKeeperServer server;

@@ -7,8 +7,10 @@ import io.coordkit.testkit.lock.fault.LockFaults;
 import io.coordkit.testkit.server.FakedClock;
 import io.coordkit.testkit.server.ZooKeeperServer;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /** One ZooKeeper whose wall clock is set. It counts sessions by a monotonic clock, so this must have no effect. */
+@Tag("platform")
 class ZooKeeperClockFaultTest extends LockFaultSuite {
 
     @Override

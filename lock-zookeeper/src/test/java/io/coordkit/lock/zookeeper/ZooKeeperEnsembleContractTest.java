@@ -17,6 +17,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The contract on three servers. Each client connects to one of them. */
 @Tag("topology")
+@Tag("platform")
 class ZooKeeperEnsembleContractTest extends LockBackendContract {
     @RegisterExtension
     static final BaseLine BASE_LINE =

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Three members. */
 @Tag("topology")
+@Tag("platform")
 class ZooKeeperEnsembleFaultTest extends LockFaultSuite {
 
     @Override

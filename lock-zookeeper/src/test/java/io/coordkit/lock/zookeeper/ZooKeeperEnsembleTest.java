@@ -15,9 +15,11 @@ import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Three servers, of which one or two are killed. */
+@Tag("platform")
 class ZooKeeperEnsembleTest {
     private static final Duration TTL = ofSeconds(36);
     private static final Duration MAX_WAIT = ofMinutes(2);

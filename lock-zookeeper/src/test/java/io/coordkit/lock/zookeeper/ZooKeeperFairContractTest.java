@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The contract with fair clients. */
 @Tag("soak")
+@Tag("platform")
 class ZooKeeperFairContractTest extends ZooKeeperLockContractTest {
     @Override
     protected LockOptions options(Duration ttl) {

@@ -7,8 +7,10 @@ import io.coordkit.testkit.lock.fault.LockFaults;
 import io.coordkit.testkit.server.ZooKeeperServer;
 import java.util.List;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 
 /** One ZooKeeper that keeps its data. */
+@Tag("platform")
 class ZooKeeperFaultTest extends LockFaultSuite {
 
     @Override

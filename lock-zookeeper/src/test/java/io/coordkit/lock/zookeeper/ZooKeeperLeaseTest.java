@@ -27,9 +27,11 @@ import org.apache.zookeeper.ZooDefs.Perms;
 import org.apache.zookeeper.data.ACL;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Changes of a lease that are late, lost or repeated, or that meet a waiter or an operator. */
+@Tag("platform")
 class ZooKeeperLeaseTest {
     private static final Duration TTL = ofSeconds(60);
 

@@ -15,8 +15,10 @@ import java.util.Optional;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("platform")
 class ZooKeeperLockContractTest extends LockBackendContract {
     /** Long enough for every TTL in the contract. */
     static final Duration SESSION = Duration.ofSeconds(90);

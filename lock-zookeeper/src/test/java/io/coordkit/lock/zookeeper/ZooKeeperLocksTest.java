@@ -30,8 +30,10 @@ import org.apache.curator.framework.CuratorFramework;
 import org.apache.zookeeper.data.Stat;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("platform")
 class ZooKeeperLocksTest {
     private static final Duration MAX_WAIT = ofSeconds(20);
     /** The number of locks with names of 1,000 bytes. */

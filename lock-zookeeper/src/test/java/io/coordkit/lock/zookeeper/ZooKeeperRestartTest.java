@@ -19,9 +19,11 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The effect on locks when the only server is killed, restarted or paused. */
+@Tag("platform")
 class ZooKeeperRestartTest {
     private static final Duration TTL = ofSeconds(3);
     private static final Duration MAX_WAIT = ofSeconds(60);

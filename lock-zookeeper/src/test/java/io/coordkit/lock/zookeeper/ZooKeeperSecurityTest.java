@@ -29,11 +29,13 @@ import java.util.concurrent.TimeUnit;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A ZooKeeper that speaks TLS, with nodes that belong to one user. */
+@Tag("platform")
 class ZooKeeperSecurityTest {
     private static final Duration MAX_WAIT = ofSeconds(30);
     private static final String PASSWORD = "p@ss:w/ord";

@@ -17,9 +17,11 @@ import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Locks share the fate of their session. */
+@Tag("platform")
 class ZooKeeperSessionTest {
     private static final Duration MAX_WAIT = ofSeconds(60);
     private static ZooKeeperServer server;

@@ -20,9 +20,11 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client leaves out requests to ZooKeeper whose answer is certain. */
+@Tag("platform")
 class ZooKeeperShortcutsTest {
     private static final Duration SESSION = Duration.ofSeconds(30);
     private static final int USES = 5;

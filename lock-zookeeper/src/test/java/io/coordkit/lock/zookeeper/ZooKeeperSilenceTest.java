@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Tag;
  * session timeout.
  */
 @Tag("slow")
+@Tag("platform")
 class ZooKeeperSilenceTest {
     private static final Duration SESSION = Duration.ofMinutes(5);
     private static final LockOptions OPTIONS = LockOptions.DEFAULTS.withTtl(SESSION);

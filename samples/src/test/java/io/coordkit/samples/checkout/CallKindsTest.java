@@ -43,12 +43,14 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Each kind of gRPC call, from a client to running services. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("slow")
 class CallKindsTest {
     private static final long MOST_SECONDS = 120;
     private static final Set<BranchState> LAST = Set.of(BranchState.CONFIRMED, BranchState.BRANCH_CANCELLED);

@@ -13,9 +13,11 @@ import io.coordkit.samples.service.H2Database;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.Statement;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("slow")
 class CancelledOrderTest {
     private static final PlaceOrderRequest TOO_MUCH = PlaceOrderRequest.newBuilder()
             .setOrderNo("MUCH-1")

@@ -8,8 +8,10 @@ import io.coordkit.samples.service.LockStore;
 import io.coordkit.samples.service.StartupException;
 import io.coordkit.samples.service.TxKind;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class InventoryFleetTest {
     private static final String STORE = "etcd://127.0.0.1:2379";
 

@@ -12,8 +12,10 @@ import io.coordkit.samples.proto.ReservationAudit;
 import io.coordkit.samples.proto.ReservationState;
 import java.util.List;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class LedgerTest {
     private static final List<String> WANTED = List.of("O-1", "O-2");
 

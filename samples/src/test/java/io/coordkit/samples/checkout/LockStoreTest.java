@@ -10,10 +10,12 @@ import io.coordkit.testkit.server.Servers;
 import java.nio.file.Path;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The lock store of the sample can change while its data stays. */
+@Tag("slow")
 class LockStoreTest {
     private static final int ORDERS = TestSize.of(15, 30);
 

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the sample on a MariaDB server, with an account that has a password and two databases. */
+@Tag("slow")
 class MySqlTest {
     private static final int ORDERS = TestSize.of(20, 80);
     private static final String PASSWORD = "s3cret;word'";

@@ -7,10 +7,12 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** The client checks its arguments before it loads its libraries, so this test needs no {@code npm install}. */
+@Tag("slow")
 class NodeClientTest {
     @ParameterizedTest
     @CsvSource({"1.5, whole number", "2x, whole number", "18446744073709551617, whole number", "1 SKU-002 3, Usage"})

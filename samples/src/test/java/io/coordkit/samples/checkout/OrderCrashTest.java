@@ -16,12 +16,14 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Kills the order service repeatedly while it places orders, each time a little later. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
+@Tag("slow")
 class OrderCrashTest {
     /** The number of orders that are sent again after each restart. */
     private static final int ORDERS = TestSize.of(20, 120);

@@ -3,8 +3,10 @@ package io.coordkit.samples.checkout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class OrderRateTest {
     private final AtomicLong nanos = new AtomicLong(5);
     private final OrderRate rate = new OrderRate(nanos::get);

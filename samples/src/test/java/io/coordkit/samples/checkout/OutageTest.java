@@ -23,10 +23,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The circuit breaker of the order service while the inventory service is down. Both run in this process. */
+@Tag("slow")
 class OutageTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(4);
     private static final int WAITING = 8;

@@ -15,10 +15,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A user follows the tour of the sample on the page. */
+@Tag("slow")
 class PageTest {
     private static final Duration DRAIN = Duration.ofMinutes(2);
     private static final Path PICTURES = Path.of("target");

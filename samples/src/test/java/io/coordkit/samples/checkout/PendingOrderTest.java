@@ -14,10 +14,12 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An order whose process ended after storing it and before starting its transaction. */
+@Tag("slow")
 class PendingOrderTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(2);
 

@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the sample on PostgreSQL. {@link MySqlTest} also checks the options. */
+@Tag("slow")
 class PostgreSqlTest {
     private static final PostgreSqlServer SERVER = Servers.shared().postgreSql();
     private static final int ORDERS = 30;

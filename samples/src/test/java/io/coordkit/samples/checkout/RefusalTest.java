@@ -9,10 +9,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Every mistake in a call gives a one-line message and exit code 2. */
+@Tag("slow")
 class RefusalTest {
     @TempDir
     private Path directory = Path.of("unset");

@@ -20,10 +20,12 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Many more orders at once than the order service can place in time. */
+@Tag("slow")
 class RushTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(4);
     private static final int ORDERS = TestSize.of(300, 10_000);

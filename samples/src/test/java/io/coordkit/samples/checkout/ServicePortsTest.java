@@ -3,8 +3,10 @@ package io.coordkit.samples.checkout;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("slow")
 class ServicePortsTest {
     @Test
     void reservedPorts_areNotReservedAgain_thoughNoServiceListens() throws IOException {

@@ -33,10 +33,12 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Services that were started separately, and several checkouts that use them at the same time. */
+@Tag("slow")
 class SeveralClientsTest {
     private static final int ORDERS = TestSize.of(16, 60);
     private static final int CONCURRENCY = 16;

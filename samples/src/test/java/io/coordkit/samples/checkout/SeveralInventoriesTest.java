@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -27,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * has a process of its own, because that needs much processor time.
  */
 @CoordkitServers
+@Tag("slow")
 class SeveralInventoriesTest {
     /** How long etcd keeps the address of a killed service. */
     private static final Duration LEASE = Duration.ofSeconds(10);

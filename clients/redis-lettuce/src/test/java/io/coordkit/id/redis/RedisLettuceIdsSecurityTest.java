@@ -1,4 +1,7 @@
 package io.coordkit.id.redis;
 
+import org.junit.jupiter.api.Tag;
+
 /** Ids through Lettuce with TLS and a password that changes. */
+@Tag("platform")
 class RedisLettuceIdsSecurityTest extends RedisIdsSecurityTest {}

@@ -14,8 +14,10 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 
 /** Ranges through a Lettuce client of the caller, on a Redis that loses all data when it is killed. */
+@Tag("platform")
 class RedisLettuceRangeContractTest extends RangeAllocatorContract {
     private final RedisServer server = RedisServer.start();
     private final RangeAllocator floor =

@@ -13,8 +13,10 @@ import io.lettuce.core.RedisClient;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /** Worker numbers through a Lettuce client of the caller. */
+@Tag("platform")
 class RedisLettuceWorkerContractTest extends WorkerLeaseContract {
     private static final RedisServer SERVER = Servers.shared().redis();
 

@@ -16,12 +16,14 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * The subscriptions of waiters follow their slot to another primary. The client belongs to the caller and does not
  * refresh its view of the cluster by itself, as is the default of Lettuce.
  */
+@Tag("platform")
 class LettuceClusterChangesTest {
     private static final Duration MAX_WAIT = ofSeconds(60);
 

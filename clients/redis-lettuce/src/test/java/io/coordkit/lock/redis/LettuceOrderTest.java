@@ -8,9 +8,11 @@ import io.coordkit.lock.Mutex;
 import io.coordkit.redis.internal.RedisScript;
 import io.coordkit.testkit.server.RedisServer;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Through Lettuce, the next request for a lock does not wait until its release is acknowledged. */
+@Tag("platform")
 class LettuceOrderTest {
 
     /**

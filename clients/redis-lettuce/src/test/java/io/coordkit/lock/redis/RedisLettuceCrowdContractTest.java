@@ -12,9 +12,11 @@ import io.lettuce.core.RedisURI;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A thousand waiters through one Lettuce client. */
+@Tag("platform")
 class RedisLettuceCrowdContractTest extends LockCrowdContract {
     @RegisterExtension
     static final BaseLine BASE_LINE =

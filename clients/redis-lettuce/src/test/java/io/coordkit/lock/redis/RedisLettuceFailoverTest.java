@@ -5,8 +5,10 @@ import io.coordkit.redis.lettuce.LettuceRedis;
 import io.lettuce.core.AbstractRedisClient;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.cluster.RedisClusterClient;
+import org.junit.jupiter.api.Tag;
 
 /** The application's client has the default settings of Lettuce. */
+@Tag("platform")
 class RedisLettuceFailoverTest extends RedisFailoverCases {
 
     @Override

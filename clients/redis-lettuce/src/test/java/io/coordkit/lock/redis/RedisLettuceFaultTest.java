@@ -4,6 +4,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The same faults, with Lettuce in the processes. */
 @Tag("variant")
+@Tag("platform")
 class RedisLettuceFaultTest extends RedisFaultTest {
 
     @Override

@@ -1,5 +1,8 @@
 package io.coordkit.lock.redis;
 
+import org.junit.jupiter.api.Tag;
+
+@Tag("platform")
 class RedisLettuceLaggingReplicaFaultTest extends RedisLaggingReplicaFaultTest {
 
     @Override

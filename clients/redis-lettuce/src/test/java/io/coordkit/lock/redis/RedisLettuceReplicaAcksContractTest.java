@@ -1,3 +1,6 @@
 package io.coordkit.lock.redis;
 
+import org.junit.jupiter.api.Tag;
+
+@Tag("platform")
 class RedisLettuceReplicaAcksContractTest extends RedisReplicaAcksContractTest {}

@@ -18,8 +18,10 @@ import io.netty.channel.ChannelPromise;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("platform")
 class RedisLettuceReplicaAcksTest extends ReplicaAcksCases {
 
     @Override

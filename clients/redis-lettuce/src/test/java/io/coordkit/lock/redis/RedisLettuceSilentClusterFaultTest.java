@@ -1,6 +1,9 @@
 package io.coordkit.lock.redis;
 
+import org.junit.jupiter.api.Tag;
+
 /** The same fault, with Lettuce in the processes. */
+@Tag("platform")
 class RedisLettuceSilentClusterFaultTest extends RedisSilentClusterFaultTest {
 
     @Override

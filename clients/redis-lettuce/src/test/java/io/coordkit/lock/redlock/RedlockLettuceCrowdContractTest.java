@@ -19,6 +19,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** A thousand waiters for the same lock on three nodes, with one Lettuce client for each node. */
 @Tag("variant")
+@Tag("platform")
 class RedlockLettuceCrowdContractTest extends LockCrowdContract {
     @RegisterExtension
     static final BaseLine BASE_LINE = TestNodes.baseLine(() -> RedlockLettuceCrowdContractTest.nodes);

@@ -4,4 +4,5 @@ import org.junit.jupiter.api.Tag;
 
 /** Late messages with Lettuce, which sends all commands for a node through one connection. */
 @Tag("variant")
+@Tag("platform")
 class RedlockLettuceLateMessagesContractTest extends RedlockLateMessagesContractTest {}

@@ -4,4 +4,5 @@ import org.junit.jupiter.api.Tag;
 
 /** Redlock through Lettuce in several processes. */
 @Tag("variant")
+@Tag("platform")
 class RedlockLettuceProcessesContractTest extends RedlockProcessesContractTest {}

@@ -4,4 +4,5 @@ import org.junit.jupiter.api.Tag;
 
 /** The first connection to the nodes through Lettuce. */
 @Tag("variant")
+@Tag("platform")
 class RedlockLettuceStartTest extends RedlockStartTest {}

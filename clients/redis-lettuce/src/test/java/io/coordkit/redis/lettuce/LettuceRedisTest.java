@@ -37,9 +37,11 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Lettuce clients of the caller, without Redisson on the class path. */
+@Tag("platform")
 class LettuceRedisTest {
     private static final Duration LONG_TTL = Duration.ofMinutes(10);
     private static final Duration MAX_WAIT = ofSeconds(20);

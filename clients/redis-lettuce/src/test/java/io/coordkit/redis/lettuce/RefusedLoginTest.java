@@ -14,12 +14,14 @@ import io.netty.channel.ChannelInboundHandlerAdapter;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * Lettuce closes the channel after a refused login, and rarely reports only the effects of that. These tests cause the
  * same effects in the first channel.
  */
+@Tag("platform")
 class RefusedLoginTest {
     private final AtomicInteger channels = new AtomicInteger();
 

@@ -26,9 +26,11 @@ import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Connections to a server that does not answer any more. */
+@Tag("platform")
 class SilentServerTest {
     private static final Duration LIMIT = ofMillis(500);
     private static final Duration MAX_WAIT = ofSeconds(30);

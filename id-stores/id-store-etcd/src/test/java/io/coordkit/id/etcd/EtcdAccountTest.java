@@ -40,10 +40,12 @@ import java.util.stream.IntStream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Locks and ids on one etcd that requires a client certificate. Each account may use only the keys of its prefix. */
+@Tag("platform")
 class EtcdAccountTest {
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
     private static final Duration WINDOW = Duration.ofSeconds(30);

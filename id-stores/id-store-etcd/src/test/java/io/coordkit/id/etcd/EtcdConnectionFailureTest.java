@@ -21,9 +21,11 @@ import java.net.URI;
 import java.util.List;
 import java.util.UUID;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Connections that are open, but do not work. */
+@Tag("platform")
 class EtcdConnectionFailureTest {
     private final EtcdServer server = Servers.shared().etcd();
 

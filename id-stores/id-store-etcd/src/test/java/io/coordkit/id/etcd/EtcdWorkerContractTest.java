@@ -19,7 +19,9 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
+@Tag("platform")
 class EtcdWorkerContractTest extends WorkerLeaseContract {
     private static Client client;
 

@@ -18,9 +18,11 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import java.nio.charset.StandardCharsets;
 import java.util.Properties;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The facade with a worker store in etcd, selected by its URI. */
+@Tag("platform")
 class EtcdWorkerStoreTest {
     private static final ByteSequence ROOT = ByteSequence.from("root", StandardCharsets.UTF_8);
 

@@ -28,8 +28,10 @@ import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("platform")
 class EtcdWorkersTest {
     private static final Duration WINDOW = Duration.ofSeconds(2);
     private static EtcdServer server;

@@ -12,7 +12,9 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
+@Tag("platform")
 class ZooKeeperWorkerContractTest extends WorkerLeaseContract {
     private static final Duration SESSION = Duration.ofSeconds(30);
     private static CuratorFramework curator;

@@ -25,10 +25,12 @@ import org.apache.curator.framework.CuratorFrameworkFactory;
 import org.apache.curator.retry.RetryOneTime;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Worker stores accept the URIs, certificates, accounts and prefixes that locks accept. */
+@Tag("platform")
 class ZooKeeperWorkerSecurityTest {
     private static final Duration WINDOW = Duration.ofMinutes(5);
     private static TestCertificates certificates;

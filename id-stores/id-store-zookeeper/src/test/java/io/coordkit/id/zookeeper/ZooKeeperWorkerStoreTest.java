@@ -11,9 +11,11 @@ import io.coordkit.id.snowflake.SnowflakeIds;
 import io.coordkit.testkit.server.FreePort;
 import io.coordkit.testkit.server.Servers;
 import java.util.Properties;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The facade with a worker store in ZooKeeper, selected by its URI. */
+@Tag("platform")
 class ZooKeeperWorkerStoreTest {
 
     @Test

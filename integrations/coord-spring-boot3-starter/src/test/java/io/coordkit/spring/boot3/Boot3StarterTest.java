@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.coordkit.spring.internal.RequiredBoot;
 import io.coordkit.testkit.Patiently;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.SpringApplication;
 import org.springframework.boot.WebApplicationType;
@@ -15,6 +16,7 @@ import org.springframework.boot.autoconfigure.EnableAutoConfiguration;
 import org.springframework.context.ConfigurableApplicationContext;
 
 /** What this starter adds to coord-spring. */
+@Tag("platform")
 class Boot3StarterTest {
     private final SpringApplication application = new SpringApplication(Application.class);
 
