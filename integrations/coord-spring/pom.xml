@@ -317,11 +317,6 @@
     </dependency>
     <dependency>
       <groupId>io.coordkit</groupId>
-      <artifactId>redis-redisson</artifactId>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>io.coordkit</groupId>
       <artifactId>txn-2pc</artifactId>
       <scope>test</scope>
     </dependency>
@@ -405,6 +400,12 @@
     <dependency>
       <groupId>org.postgresql</groupId>
       <artifactId>postgresql</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <!-- Only to compile: Redisson does not start with the Netty of this version. -->
+      <groupId>org.redisson</groupId>
+      <artifactId>redisson</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>
