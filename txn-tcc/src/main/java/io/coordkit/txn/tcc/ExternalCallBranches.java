@@ -27,7 +27,7 @@ final class ExternalCallBranches implements ParticipantBranches {
     private final boolean hasResults;
     private final Set<String> homes;
     private final ReservationSweeper sweeper;
-    private final ConfirmCancelRetries retries;
+    private final ConfirmCancelCrashCounts retries;
     private final BranchAdmin admin;
     private final RowTransactions rows;
     private final InFlightExternalCalls running;
@@ -42,7 +42,7 @@ final class ExternalCallBranches implements ParticipantBranches {
         database = runtime.client().sqlExecutor(ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE);
         reservations = new ReservationTable(layout, runtime.name());
         rows = new RowTransactions(database, reservations.turns());
-        retries = new ConfirmCancelRetries(runtime, rows, layout, found.closes());
+        retries = new ConfirmCancelCrashCounts(runtime, rows, layout, found.closes());
         admin = new SqlBranchAdmin(rows, layout, runtime.name(), codecs.settledResults());
         ExternalCallGuard guard = new ExternalCallGuard(
                 new TccGuardTable(layout, runtime.name(), runtime.ttl(), runtime.retention()),

@@ -29,7 +29,7 @@ final class GuardedBranches implements ParticipantBranches {
     private final ReservationTable reservations;
     private final GuardedCalls calls;
     private final ReservationSweeper sweeper;
-    private final ConfirmCancelRetries retries;
+    private final ConfirmCancelCrashCounts retries;
     private final BranchAdmin admin;
     private final NotesTable notes;
 
@@ -45,7 +45,7 @@ final class GuardedBranches implements ParticipantBranches {
         this.reservations = new ReservationTable(layout, runtime.name());
         this.calls = new GuardedCalls(reservations.turns());
         RowTransactions rows = new RowTransactions(runner.executor(), reservations.turns());
-        this.retries = new ConfirmCancelRetries(runtime, rows, layout, found.closes());
+        this.retries = new ConfirmCancelCrashCounts(runtime, rows, layout, found.closes());
         this.admin = new SqlBranchAdmin(rows, layout, runtime.name(), guard.settledResults());
         this.notes = new NotesTable(layout);
         this.sweeper = ReservationSweeper.of(runtime, runner.executor(), reservations, this);

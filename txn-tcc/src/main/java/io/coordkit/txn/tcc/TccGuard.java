@@ -63,7 +63,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>A branch is in doubt if a stored procedure has committed in the middle of an operation. The operation may then be
  * done in part. So the branch refuses every call, and an operator must check it. The same applies if its confirm or
- * cancel is stopped; see {@link ConfirmCancelRetries}.
+ * cancel is stopped; see {@link ConfirmCancelCrashCounts}.
  *
  * <p>Thread-safe if the participant is. Sources: the sub-transaction barrier of DTM, which has one row for each
  * operation; the epochs of Lamport's Paxos, as a fence against a replaced coordinator.

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
  * without ending the branch. The ids of {@link ClosedProcesses} are removed by the next retry. With too many other
  * ids, the branch is stopped. If one of these calls returns after all, it continues. Thread-safe.
  */
-final class ConfirmCancelRetries implements DeathCounter.Counts<BranchCall> {
+final class ConfirmCancelCrashCounts implements DeathCounter.Counts<BranchCall> {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
 
     private final String process = UUID.randomUUID().toString();
@@ -40,7 +40,7 @@ final class ConfirmCancelRetries implements DeathCounter.Counts<BranchCall> {
     private final ClosedProcesses closes;
     private final DeathCounter<BranchCall> deaths;
 
-    ConfirmCancelRetries(
+    ConfirmCancelCrashCounts(
             ParticipantRuntime runtime, RowTransactions database, TccGuardColumns layout, ClosedProcesses closes) {
         this.database = database;
         this.layout = layout;
