@@ -57,7 +57,7 @@ soak: ## run everything at full size and with new seeds, then make faults and ma
 faults: ## test locks and their peers under faults, repeatedly for FAULTS=PT10M per lock, and print the table of docs/contributors/guarantees.md; SERVERS=containers uses containers
 	scripts/install-test-servers
 	rm -f */target/lock-faults.md */*/target/lock-faults.md
-	scripts/run-tests -Pfaults -Dcoordkit.full=true -Dcoordkit.soak.faults=$(or $(FAULTS),PT0S) \
+	scripts/run-tests -Pfaults -Dtest.forks=2 -Dcoordkit.full=true -Dcoordkit.soak.faults=$(or $(FAULTS),PT0S) \
 		$(if $(SERVERS),-Dcoordkit.servers=$(SERVERS)) $(if $(filter containers,$(SERVERS)),-Dtest.excludedGroups=)
 	scripts/fault-table
 

@@ -211,7 +211,7 @@
         <version>${project.version}</version>
       </dependency>
 
-      <!-- Redisson 4.7 needs Netty 4.2, jetcd brings an older gRPC, and gRPC an older Protobuf than its own code needs. -->
+      <!-- Redisson 4 needs Netty 4.2, jetcd brings an older gRPC, and gRPC an older Protobuf than its own code needs. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>

@@ -488,7 +488,7 @@
 
   <profiles>
     <profile>
-      <!-- Compiles the tests of suspend functions, with the Kotlin of this Spring Boot. -->
+      <!-- Compiles the tests of suspend functions. -->
       <id>kotlin-tests</id>
       <activation>
         <property>
@@ -500,7 +500,8 @@
           <plugin>
             <groupId>org.jetbrains.kotlin</groupId>
             <artifactId>kotlin-maven-plugin</artifactId>
-            <version>1.9.25</version>
+            <!-- Version 1.9 fails in parallel builds, if Surefire restores the system properties meanwhile. -->
+            <version>2.4.21</version>
             <executions>
               <execution>
                 <goals>
@@ -509,13 +510,11 @@
                 <!-- After the Java classes that these tests use. -->
                 <phase>process-test-classes</phase>
                 <configuration>
-                  <!-- JUnit was compiled with a newer Kotlin than that of this Spring Boot. -->
-                  <args>
-                    <arg>-Xskip-metadata-version-check</arg>
-                  </args>
+                  <!-- Later versions call functions that the Kotlin library of this Spring Boot lacks. -->
+                  <apiVersion>2.1</apiVersion>
                   <jvmTarget>17</jvmTarget>
                   <sourceDirs>
-                    <sourceDir>${project.basedir}/../coord-spring/src/test/kotlin</sourceDir>
+                    <sourceDir>${project.basedir}/src/test/kotlin</sourceDir>
                   </sourceDirs>
                 </configuration>
               </execution>

@@ -55,6 +55,7 @@ import org.springframework.kafka.listener.DefaultErrorHandler;
 
 /** The code of the manual's page on Kafka works on a real broker, also after the failures that the page names. */
 @Tag("platform")
+@Tag("slow")
 class OrdersTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(3);
     private static final String TRANSACTIONS = "transaction-id-prefix=shop-";

@@ -32,6 +32,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The packaged application as a real process, with Quarkus's own class loader, pool and transaction manager. */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("platform")
+@Tag("slow")
 class BoxOfficeIT {
     private static final Duration MAX_WAIT = Duration.ofMinutes(3);
     private static final int CUSTOMERS = 30;

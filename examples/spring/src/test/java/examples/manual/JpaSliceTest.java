@@ -11,6 +11,7 @@ import org.springframework.beans.factory.annotation.Autowired;
 
 /** The manual's recipes for JPA, in a real test slice. */
 @Tag("platform")
+@Tag("slow")
 class JpaSliceTest extends SliceTestExample {
     @Test
     void aLoopOverSingleConfirms_losesNoSale(@Autowired EntityManager entities) {

@@ -24,6 +24,7 @@ import org.springframework.util.StringUtils;
 
 /** A reader can paste the beans of all pages into one application. */
 @Tag("platform")
+@Tag("slow")
 class ManualBeansTest extends SpringTestExample {
     private static final Path DOCS = Path.of("../../docs");
     private static final Pattern BEAN = Pattern.compile(

@@ -13,6 +13,7 @@ import org.springframework.boot.test.context.SpringBootTest;
 /** Tests a saga and its message as an application would: with the real parts, on an embedded database. */
 @SpringBootTest(properties = {"spring.config.name=shop", "EXAMPLE_SECRET=the-secret-of-this-test"})
 @Tag("platform")
+@Tag("slow")
 class ShippingTest {
     @Autowired
     Coordkit kit;

@@ -27,6 +27,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 /** The two applications as real processes, with Spring Boot's defaults for the pool and for open-in-view. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("platform")
+@Tag("slow")
 class ShopAndWarehouseTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(3);
     private static final int ORDERS = 32;

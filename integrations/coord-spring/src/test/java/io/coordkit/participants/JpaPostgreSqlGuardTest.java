@@ -3,10 +3,8 @@ package io.coordkit.participants;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 
 @SuppressWarnings("NullAway.Init") // start, before all tests
-@Tag("one-boot")
 class JpaPostgreSqlGuardTest extends BeanContract {
     private static Database database;
 

@@ -43,7 +43,6 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import net.ttddyy.dsproxy.support.ProxyDataSourceBuilder;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,7 +62,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Own writes have the caller's thread and tenant, but not its transaction, and they do not wait for ever. */
 @CoordkitServers
-@Tag("one-boot")
 class OwnWritesTest {
     private static final Duration LIMIT = Duration.ofSeconds(2);
     private static final String NORTH =

@@ -27,7 +27,6 @@ import net.ttddyy.dsproxy.support.ProxyDataSourceBuilder;
 import org.hibernate.annotations.TenantId;
 import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.annotation.Bean;
@@ -47,7 +46,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** One service method writes the same row in each {@link Place} as under plain {@code @Transactional}, or nothing. */
 @CoordkitServers
-@Tag("one-boot")
 class SameAsTransactionalTest {
     private final String url = withInvoices();
 

@@ -25,7 +25,6 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
@@ -43,7 +42,6 @@ import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** All parts share a pool of 10, behind a wrapper such as that of a SQL logger. */
-@Tag("one-boot")
 class DefaultPoolTest {
     private static final Duration MAX_WAIT = Duration.ofSeconds(25);
     private static final HikariDataSource POOL = new HikariDataSource();

@@ -21,7 +21,6 @@ import org.springframework.context.annotation.Configuration;
 
 /** The client that Spring Boot creates for several Redis servers. */
 @Tag("platform")
-@Tag("one-boot")
 class RedisTopologiesTest {
 
     @Configuration(proxyBeanMethods = false)

@@ -60,7 +60,7 @@ class OutsideProjectIT {
         copy(project("redis").resolve(main), project("boot").resolve(main));
         copy(project("spring").resolve(main), project("spring-boot-4").resolve(main));
         String pom = Files.readString(project("spring").resolve("pom.xml"));
-        Files.writeString(project("spring-boot-4").resolve("pom.xml"), pom.replace("3.5.16", "4.2.0"));
+        Files.writeString(project("spring-boot-4").resolve("pom.xml"), pom.replace("3.5.16", "4.2.1"));
         try (Stream<Path> projects = Files.list(directory).filter(Files::isDirectory)) {
             for (Path project : projects.toList()) {
                 nameAfterItsDirectory(project);

@@ -70,7 +70,8 @@ class LimiterTest {
         }
         assertThat(limiter.size()).isEqualTo(2_000);
         clock.advance(Duration.ofSeconds(2).toNanos() / 1_000);
-        assertThat(limiter.size()).isZero();
+        // Caffeine removes at most 1,000 expired entries at a time.
+        Patiently.await("all callers are removed", Duration.ofMinutes(1), () -> limiter.size() == 0);
     }
 
     @Test

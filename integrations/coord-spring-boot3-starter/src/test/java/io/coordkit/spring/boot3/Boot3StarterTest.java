@@ -3,6 +3,7 @@ package io.coordkit.spring.boot3;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.lock.LockClient;
 import io.coordkit.spring.internal.RequiredBoot;
 import io.coordkit.testkit.Patiently;
 import java.time.Duration;
@@ -24,15 +25,22 @@ class Boot3StarterTest {
     static class Application {}
 
     @Test
-    void application_getsTheHealthIndicator() {
+    void healthIndicator_followsTheLockStore() {
         application.setWebApplicationType(WebApplicationType.NONE);
-        try (ConfigurableApplicationContext context = application.run("--coordkit.locks.uri=memory:health")) {
+        try (ConfigurableApplicationContext context =
+                application.run("--coordkit.locks.uri=memory:health", "--coordkit.locks.ttl=3s")) {
             HealthIndicator indicator = context.getBean("coordkitHealthIndicator", HealthIndicator.class);
             Patiently.await(
                     "health",
                     Duration.ofMinutes(1),
                     () -> Status.UP.equals(indicator.health().getStatus()));
-            assertThat(indicator.health().getDetails()).isNotEmpty();
+
+            context.getBean(LockClient.class).close();
+            Patiently.await(
+                    "the outage",
+                    Duration.ofMinutes(1),
+                    () -> Status.DOWN.equals(indicator.health().getStatus()));
+            assertThat(indicator.health().getDetails()).containsKey("problems");
         }
     }
 
