@@ -84,6 +84,7 @@
     <dynamic-datasource.version>4.5.0</dynamic-datasource.version>
     <embedded-redis.version>0.9.1</embedded-redis.version>
     <error-prone.version>2.42.0</error-prone.version>
+    <error-prone-annotations.version>2.52.0</error-prone-annotations.version>
     <fastcsv.version>4.4.0</fastcsv.version>
     <gson.version>2.15.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
@@ -281,6 +282,12 @@
         <groupId>com.google.code.gson</groupId>
         <artifactId>gson</artifactId>
         <version>${gson.version}</version>
+      </dependency>
+      <dependency>
+        <!-- gRPC, Guava and others ask for different ones. -->
+        <groupId>com.google.errorprone</groupId>
+        <artifactId>error_prone_annotations</artifactId>
+        <version>${error-prone-annotations.version}</version>
       </dependency>
       <dependency>
         <groupId>com.google.guava</groupId>
