@@ -1,5 +1,6 @@
 package io.coordkit.spring.boot4;
 
+import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -32,14 +33,14 @@ class Boot4StarterTest {
             Patiently.await(
                     "health",
                     Duration.ofMinutes(1),
-                    () -> Status.UP.equals(indicator.health().getStatus()));
+                    () -> Status.UP.equals(requireNonNull(indicator.health()).getStatus()));
 
             context.getBean(LockClient.class).close();
             Patiently.await(
                     "the outage",
                     Duration.ofMinutes(1),
-                    () -> Status.DOWN.equals(indicator.health().getStatus()));
-            assertThat(indicator.health().getDetails()).containsKey("problems");
+                    () -> Status.DOWN.equals(requireNonNull(indicator.health()).getStatus()));
+            assertThat(requireNonNull(indicator.health()).getDetails()).containsKey("problems");
         }
     }
 
