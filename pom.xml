@@ -88,7 +88,8 @@
     <fastcsv.version>4.4.0</fastcsv.version>
     <gson.version>2.15.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
-    <h2.version>2.6.260</h2.version>
+    <!-- 2.5.252 and 2.6.260 lose data in files with prepared transactions, as SampleTest in compatibility shows. -->
+    <h2.version>2.4.240</h2.version>
     <hibernate.version>7.4.18.Final</hibernate.version>
     <hikari.version>7.1.0</hikari.version>
     <!-- Both are the lines with long-term support. -->
