@@ -271,13 +271,6 @@
         <groupId>com.github.ben-manes.caffeine</groupId>
         <artifactId>caffeine</artifactId>
         <version>${caffeine.version}</version>
-        <exclusions>
-          <exclusion>
-            <!-- gRPC brings a later version. -->
-            <groupId>com.google.errorprone</groupId>
-            <artifactId>error_prone_annotations</artifactId>
-          </exclusion>
-        </exclusions>
       </dependency>
       <dependency>
         <groupId>com.google.code.gson</groupId>
@@ -300,14 +293,10 @@
         <artifactId>protobuf-java-util</artifactId>
         <version>${protobuf.version}</version>
         <exclusions>
-          <!-- gRPC brings later ones. -->
+          <!-- gRPC brings a later one. -->
           <exclusion>
             <groupId>com.google.code.gson</groupId>
             <artifactId>gson</artifactId>
-          </exclusion>
-          <exclusion>
-            <groupId>com.google.errorprone</groupId>
-            <artifactId>error_prone_annotations</artifactId>
           </exclusion>
         </exclusions>
       </dependency>
