@@ -43,10 +43,9 @@ class EtcdLatePutTest {
                 assertThatThrownBy(() -> locks.mutex("sku").tryAcquire()).isInstanceOf(LockUnreachableException.class);
                 assertThat(network.count()).as("delayed calls").isPositive();
                 network.pass();
-                others.mutex("sku").acquire(MAX_WAIT).close();
-                assertThat(locks.mutex("sku").tryAcquire(MAX_WAIT))
-                        .as("etcd has acknowledged the removal of the first entry")
-                        .hasValueSatisfying(Hold::close);
+                others.mutex("sku").acquire(MAX_WAIT).closeAndWait(MAX_WAIT);
+                // This request begins only after etcd has acknowledged the removal of the abandoned entry.
+                locks.mutex("sku").acquire(MAX_WAIT).closeAndWait(MAX_WAIT);
 
                 network.deliver();
                 assertThat(inspector.keys(EtcdLayout.DEFAULT.mutexPrefix("sku")))
