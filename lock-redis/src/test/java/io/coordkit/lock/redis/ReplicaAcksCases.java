@@ -212,15 +212,17 @@ abstract class ReplicaAcksCases {
         RedisLockBackend backend = backend();
         get(granted(backend, "a").abandon());
         replica.pause();
-        for (boolean killed = false; !killed; ) {
+        for (boolean inTime = false; !inTime; ) {
             primary.command("CONFIG", "RESETSTAT");
             long earliestEnd = System.nanoTime() + REPLICA_TIMEOUT.toNanos();
             CompletableFuture<Answer> answer =
                     backend.stand("a", TTL, () -> {}).request().toCompletableFuture();
-            while (!killed && !answer.isDone()) {
-                // A later kill may have hit the connection after its WAIT.
-                killed = killBlockedClient() && System.nanoTime() - earliestEnd < 0;
+            boolean killed = false;
+            while (!killed && !answer.isDone()) { // only once, because further kills would use up the retries
+                killed = killBlockedClient();
             }
+            // A later kill may have hit the connection after its WAIT.
+            inTime = killed && System.nanoTime() - earliestEnd < 0;
             assertUnacknowledged(() -> get(answer));
         }
         assertThat(primary.info("cmdstat_evalsha"))
