@@ -14,8 +14,8 @@ public final class TccSetting {
     public static final Setting<String> JDBC_URL = TABLE.text("jdbc-url", "URI").help("Another name for `log`");
     public static final Setting<String> HOME = TABLE.identifier("home")
             .byDefault("default")
-            .help("The log name, by which participants address outcome queries. Unless you set it, `coordkit.name` is"
-                    + " the log name. Startup fails if `coordkit.name` and `coordkit.tcc.home` differ.");
+            .help("The log name, by which participants address outcome queries. If `coordkit.name` is set, that is"
+                    + " the default. Startup fails if `coordkit.name` and `coordkit.tcc.home` have different values.");
     public static final Setting<String> NAME = TABLE.identifier("name")
             .unset("random")
             .help("The coordinator's name, which must be unique among running coordinators. After a restart with the"
