@@ -65,7 +65,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <!-- The number of the release in docs/production/upgrades.md. The Maven version stays, because users' POMs name it. -->
-    <coordkit.release>7</coordkit.release>
+    <coordkit.release>8</coordkit.release>
 
     <!-- That of Quarkus 3.33. -->
     <agroal.version>3.0.1</agroal.version>
@@ -158,7 +158,7 @@
     <!-- True for modules that are no library, so that there is no released jar to compare with. -->
     <compatibility.skip>false</compatibility.skip>
     <!-- The jars of the last release. scripts/released-jars provides them. -->
-    <released.jars>${maven.multiModuleProjectDirectory}/target/released/3f231660</released.jars>
+    <released.jars>${maven.multiModuleProjectDirectory}/target/released/691c3699</released.jars>
 
     <!-- The JUnit tags of make test. Profiles select the other suites; see docs/contributors/tests.md. -->
     <test.groups />

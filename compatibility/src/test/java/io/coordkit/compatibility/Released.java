@@ -35,11 +35,14 @@ final class Released {
     /** The commit of the sixth release. */
     static final String SIXTH = "3f231660";
 
-    static final String LAST = SIXTH;
+    /** The commit of the seventh release. */
+    static final String SEVENTH = "691c3699";
 
-    static final List<String> ALL = List.of(FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH);
+    static final String LAST = SEVENTH;
 
-    /** The releases with jars of their modules. The third and the fifth take part only in full runs. */
+    static final List<String> ALL = List.of(FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH);
+
+    /** The releases with jars of their modules. The third, fifth and sixth take part only in full runs. */
     static final List<String> WITH_JARS = TestSize.isFull() ? since(SECOND) : List.of(SECOND, FOURTH, LAST);
 
     private static final Path HOME = Path.of("released").toAbsolutePath();
