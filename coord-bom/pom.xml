@@ -19,6 +19,9 @@
 
   <properties>
     <grpc.version>1.86.0</grpc.version>
+    <!-- The next version needs a class that the Netty of Spring Boot 3.5 and 4.0.0 lacks. The rest of gRPC cannot go back with
+    it, because applications that name one jar of gRPC 1.86 would no longer link. LibraryVersionsIT shows both. -->
+    <grpc-netty.version>1.85.1</grpc-netty.version>
     <netty.version>4.2.22.Final</netty.version>
     <protobuf.version>4.37.1</protobuf.version>
   </properties>
@@ -211,7 +214,7 @@
         <version>${project.version}</version>
       </dependency>
 
-      <!-- Redisson 4 needs Netty 4.2, jetcd brings an older gRPC, and gRPC an older Protobuf than its own code needs. -->
+      <!-- Redisson 4 is built for Netty 4.2, jetcd brings an older gRPC, and gRPC an older Protobuf than its own code needs. -->
       <dependency>
         <groupId>io.netty</groupId>
         <artifactId>netty-bom</artifactId>
@@ -225,6 +228,11 @@
         <version>${protobuf.version}</version>
         <type>pom</type>
         <scope>import</scope>
+      </dependency>
+      <dependency>
+        <groupId>io.grpc</groupId>
+        <artifactId>grpc-netty</artifactId>
+        <version>${grpc-netty.version}</version>
       </dependency>
       <dependency>
         <groupId>io.grpc</groupId>

@@ -26,10 +26,8 @@
       <groupId>io.coordkit</groupId>
       <artifactId>coord-api</artifactId>
     </dependency>
-    <dependency>
-      <groupId>io.grpc</groupId>
-      <artifactId>grpc-api</artifactId>
-    </dependency>
+    <!-- These bring grpc-api and grpc-core, which must have one version. If either stood here, Maven would prefer it to the
+    version that an application's own gRPC brings. -->
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-protobuf</artifactId>
@@ -37,6 +35,10 @@
     <dependency>
       <groupId>io.grpc</groupId>
       <artifactId>grpc-stub</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.grpc</groupId>
+      <artifactId>grpc-util</artifactId>
     </dependency>
     <dependency>
       <groupId>org.jspecify</groupId>

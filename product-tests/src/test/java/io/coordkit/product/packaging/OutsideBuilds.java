@@ -15,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -124,6 +125,25 @@ final class OutsideBuilds {
     static void copy(Path from, Path to) throws IOException {
         Files.createDirectories(to.getParent());
         Files.copy(from, to, StandardCopyOption.REPLACE_EXISTING);
+    }
+
+    /** Compiles the projects in these folders against this build, and writes the file {@code classpath} of each. */
+    static void compileTogether(Path directory, List<String> folders) throws IOException, InterruptedException {
+        publishTheBuild();
+        String modules = folders.stream()
+                .map(folder -> "<module>" + folder + "</module>")
+                .collect(Collectors.joining("", "<modules>", "</modules>"));
+        Files.writeString(
+                directory.resolve("pom.xml"),
+                Files.readString(Path.of("src/test/outside/pom.xml"))
+                        .replaceFirst("(?s)<modules>.*</modules>", modules));
+        maven(
+                directory,
+                version(),
+                WORK.resolve("repository"),
+                "compile",
+                "dependency:build-classpath",
+                "-Dmdep.outputFile=classpath");
     }
 
     /** Runs Maven on a project that takes this version of Coordkit from this repository. */

@@ -31,8 +31,10 @@ import org.junit.jupiter.params.provider.CsvSource;
 @Tag("platform")
 class OutsideProjectIT {
     private static final String VERSION = OutsideBuilds.version();
-    private static final Pattern ARTIFACT =
-            Pattern.compile("(io\\.netty|io\\.grpc|com\\.google\\.protobuf):(?!netty-tcnative)[a-z0-9-]+:jar:"
+
+    /** Leaves out the jars that have versions of their own in the BOM. */
+    private static final Pattern ARTIFACT = Pattern.compile(
+            "(io\\.netty|io\\.grpc|com\\.google\\.protobuf):(?!netty-tcnative|grpc-netty:)[a-z0-9-]+:jar:"
                     + "(?:[a-z0-9_-]+:)?([0-9][^:]*):");
 
     @TempDir
@@ -90,7 +92,7 @@ class OutsideProjectIT {
                 .doesNotContain("coord-testkit");
     }
 
-    /** Spring Boot 3.5 manages a version of Netty with which Redisson does not start. */
+    /** Spring Boot 3.5 manages a version of Netty with which the application's own Redisson client does not start. */
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     void withSpringBootAsParent_getsANettyThatWorks() throws Exception {

@@ -1,7 +1,5 @@
 package io.coordkit.product.packaging;
 
-import static io.coordkit.product.packaging.OutsideBuilds.WORK;
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.product.fixtures.Database;
@@ -47,37 +45,22 @@ class QuickStartsIT {
     @BeforeAll
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     static void buildTheProjects() throws Exception {
-        OutsideBuilds.publishTheBuild();
-        String modules = quickStarts().stream()
-                .map(each -> "<module>" + each.name() + "</module>")
-                .collect(joining("", "<modules>", "</modules>"));
-        Files.writeString(
-                directory.resolve("pom.xml"), outside("pom.xml").replaceFirst("(?s)<modules>.*</modules>", modules));
         for (QuickStart each : quickStarts()) {
             Path sources = Files.createDirectories(directory.resolve(each.name() + "/src/main/java"));
             Files.writeString(sources.resolve(each.name() + ".java"), each.programOn(() -> newServerFor(each)));
             Files.writeString(directory.resolve(each.name() + "/pom.xml"), pomOf(each));
         }
-        OutsideBuilds.maven(
-                directory,
-                OutsideBuilds.version(),
-                WORK.resolve("repository"),
-                "compile",
-                "dependency:build-classpath",
-                "-Dmdep.outputFile=classpath");
+        OutsideBuilds.compileTogether(
+                directory, quickStarts().stream().map(QuickStart::name).toList());
     }
 
     /** The POM imports no BOM, so that the guide's block must be enough. */
     private static String pomOf(QuickStart quickStart) throws IOException {
-        return outside("redis/pom.xml")
+        return Files.readString(Path.of("src/test/outside/redis/pom.xml"))
                 .replace("<artifactId>outside<", "<artifactId>" + quickStart.name() + "<")
                 .replaceFirst(
                         "(?s)<dependencyManagement>.*</dependencies>",
                         "<dependencies>" + quickStart.dependencies() + "</dependencies>");
-    }
-
-    private static String outside(String file) throws IOException {
-        return Files.readString(Path.of("src/test/outside", file));
     }
 
     private static String newServerFor(QuickStart quickStart) {

@@ -143,20 +143,18 @@ class ReleaseIT {
     }
 
     @ParameterizedTest
-    @CsvSource({"merged, REDIS", "merged, ETCD", "modules, REDIS", "modules, ETCD"})
+    @CsvSource({"quarkus, REDIS", "merged, REDIS", "merged, ETCD", "modules, REDIS", "modules, ETCD"})
     void redissonAndEtcd_work(String packaging, LockStore store) throws Exception {
         assertThat(start(packaging, "locks.uri=" + store.uri())).contains(WORKS);
     }
 
-    @ParameterizedTest
-    @CsvSource({"REDIS, netty-[a-z]+-4\\.1\\.", "REDLOCK, netty-[a-z]+-4\\.1\\.", "ETCD, vertx-[a-z-]+-4\\."})
-    void withQuarkus_redissonAndEtcd_nameBothJars(LockStore store, String older) throws Exception {
-        String conflict = "Refused: .*[0-9]\\.jar does not work with " + older;
-        assertThat(start("quarkus", "locks.uri=" + store.uri())).containsPattern(conflict);
-        if (store != LockStore.REDLOCK) {
-            assertThat(start("quarkus", "ids.order.type=snowflake", "ids.order.worker-store=" + store.uri()))
-                    .containsPattern(conflict);
-        }
+    @Test
+    void withQuarkus_etcd_namesBothJars() throws Exception {
+        String conflict = "Refused: .*[0-9]\\.jar does not work with vertx-[a-z-]+-4\\.";
+        String etcd = LockStore.ETCD.uri();
+        assertThat(start("quarkus", "locks.uri=" + etcd)).containsPattern(conflict);
+        assertThat(start("quarkus", "ids.order.type=snowflake", "ids.order.worker-store=" + etcd))
+                .containsPattern(conflict);
     }
 
     @Test

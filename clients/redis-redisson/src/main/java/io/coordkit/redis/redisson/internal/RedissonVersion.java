@@ -3,9 +3,7 @@ package io.coordkit.redis.redisson.internal;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.TlsSettings;
 import io.netty.channel.EventLoopGroup;
-import io.netty.channel.MultiThreadIoEventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
-import io.netty.channel.nio.NioIoHandler;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -60,12 +58,12 @@ final class RedissonVersion {
         return facts.getProperty("version", "");
     }
 
-    /** Redisson 3 also runs on Netty 4.1. */
+    /**
+     * Netty 4.1 and 4.2 both have this class. Redisson 4 needs Netty 4.2 only for event loops that it creates itself,
+     * so with these it also runs on the Netty of Spring Boot 3.5.
+     */
     static EventLoopGroup eventLoops(int count, ThreadFactory threads) {
-        if (IS_THREE) {
-            return new NioEventLoopGroup(count, threads);
-        }
-        return new MultiThreadIoEventLoopGroup(count, threads, NioIoHandler.newFactory());
+        return new NioEventLoopGroup(count, threads);
     }
 
     /**
