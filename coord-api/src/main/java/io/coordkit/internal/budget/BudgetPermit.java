@@ -28,8 +28,14 @@ public final class BudgetPermit implements AutoCloseable {
     /** Whether the call waits for the end of a saga. Needs no lock. */
     volatile boolean awaitsSaga;
 
+    /** Whether another call has started beside this one, because it could wait no longer. */
+    boolean wasPassed;
+
     boolean isBeyondLimit;
     long since;
+
+    /** When this call has waited long enough to take the last connection. */
+    long urgentAt;
 
     /** The destination of a delivery from another service, whose pool is unknown until it begins a transaction. */
     private @Nullable String served;
@@ -158,6 +164,10 @@ public final class BudgetPermit implements AutoCloseable {
     /** Whether the call may be about to borrow a connection that the pool does not count yet. */
     boolean mayStillBorrow(long now) {
         return isHolding ? !isConnected : now - since < TIME_TO_BORROW.toNanos();
+    }
+
+    boolean isUrgent(long now) {
+        return now - urgentAt >= 0;
     }
 
     boolean isStalled(long now) {

@@ -1,5 +1,6 @@
 package io.coordkit.internal.budget;
 
+import io.coordkit.internal.admission.FairShares;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -17,8 +18,8 @@ import org.jspecify.annotations.Nullable;
  * Limits how many connections of one pool the steps and deliveries of all parts use together. The application's own
  * calls, outside calls and Coordkit's short statements take no permit. Thread-safe.
  *
- * <p>A call asks for its permit once it has a thread. So few calls wait here, and the long queues stay with {@link
- * io.coordkit.internal.admission.FairShares}. A free permit goes to the kind that uses the fewest, within the
+ * <p>A call asks for its permit once it has a thread. So few calls wait here, and the long queues stay with
+ * {@link FairShares}. A free permit goes to the kind that uses the fewest, within the
  * {@link BudgetLimits}.
  *
  * <p>Two calls may pass these limits, and then prefer the spare connection. One is a {@link Nesting nested} call, if no
@@ -30,6 +31,12 @@ public final class ConnectionBudget {
     public static final ConnectionBudget NONE = new ConnectionBudget(null);
 
     private static final Duration CHECK_EVERY = Duration.ofMillis(100);
+
+    /** How long a call waits for a stalled step before it takes the last connection. A try waits 5 s by default. */
+    private static final Duration WAIT_FOR_STALLED = Duration.ofSeconds(4);
+
+    /** A call that may wait less takes the last connection this long before it would be rejected. */
+    private static final Duration LAST_CHANCE = Duration.ofSeconds(1);
 
     private final @Nullable PoolLoad pool;
 
@@ -54,21 +61,31 @@ public final class ConnectionBudget {
         return pool == null ? BudgetLimits.NONE : BudgetLimits.of(pool);
     }
 
+    /** For a call that is not rejected after a certain wait. */
+    public Optional<BudgetPermit> take(BudgetShare share, int depth, BooleanSupplier isWanted) {
+        return take(share, depth, FairShares.NO_LIMIT, isWanted);
+    }
+
     /**
      * Waits for a permit. Empty if the call is no longer wanted, or if the thread is interrupted.
      *
      * @param depth see {@link Nesting#depth}
+     * @param maxWait the time after which the call is no longer wanted
      * @param isWanted is asked ten times a second during a wait, and at its end
      */
-    public Optional<BudgetPermit> take(BudgetShare share, int depth, BooleanSupplier isWanted) {
+    public Optional<BudgetPermit> take(BudgetShare share, int depth, Duration maxWait, BooleanSupplier isWanted) {
         BudgetPermit permit = new BudgetPermit(this, share, depth);
-        return !isLimited() || await(permit, isWanted) ? Optional.of(permit) : Optional.empty();
+        return !isLimited() || await(permit, maxWait, isWanted) ? Optional.of(permit) : Optional.empty();
     }
 
-    private boolean await(BudgetPermit permit, BooleanSupplier isWanted) {
+    private boolean await(BudgetPermit permit, Duration maxWait, BooleanSupplier isWanted) {
         boolean isGranted = false;
         try {
             synchronized (this) {
+                permit.urgentAt = System.nanoTime()
+                        + Math.min(
+                                WAIT_FOR_STALLED.toNanos(),
+                                maxWait.minus(LAST_CHANCE).toNanos());
                 waiting.add(permit);
                 grant();
             }
@@ -131,6 +148,9 @@ public final class ConnectionBudget {
             waiting.remove(next);
             next.isBeyondLimit = next.isHolding && used >= limits.most();
             next.since = System.nanoTime();
+            if (next.isUrgent(next.since)) {
+                running.forEach(each -> each.wasPassed = true);
+            }
             next.share.lastTurn = ++turns;
             add(next);
             next.granted.release();
@@ -181,6 +201,9 @@ public final class ConnectionBudget {
     /**
      * With a single permit, one slow step would stop everything. So another kind may take the connection that is left for
      * nested calls, if neither kind makes such calls. A kind that takes locks could not finish on that connection.
+     *
+     * <p>Both may still need an ID or their first lock, and would then block each other. So passing is the last resort:
+     * the first call waits for the slow step almost as long as it may. Later calls need not wait for that step again.
      */
     private boolean mayTakeLastConnection(BudgetPermit permit) {
         long now = System.nanoTime();
@@ -191,7 +214,8 @@ public final class ConnectionBudget {
                 && !permit.share.takesLocks
                 && running.stream()
                         .filter(each -> each.isHolding || !each.share.callsOutside())
-                        .allMatch(each -> each.isStalled(now) && !each.share.nests);
+                        .allMatch(each ->
+                                each.isStalled(now) && !each.share.nests && (each.wasPassed || permit.isUrgent(now)));
     }
 
     private void sample(PoolLoad load) {
@@ -239,7 +263,7 @@ public final class ConnectionBudget {
                 return true;
             }
         }
-        return await(permit, () -> true);
+        return await(permit, FairShares.NO_LIMIT, () -> true);
     }
 
     void endHolding(BudgetPermit permit) {

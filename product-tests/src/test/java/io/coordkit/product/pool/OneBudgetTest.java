@@ -39,11 +39,13 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -242,6 +244,45 @@ class OneBudgetTest {
 
                 assertThat(calls).containsExactly("order", "report", "order");
                 assertThat(shop.notes()).isEqualTo(2);
+            }
+        }
+    }
+
+    /** Side by side, they would empty the pool, and each would wait for the other's connection. */
+    @ParameterizedTest
+    @CsvSource({"3, lock", "2, id"})
+    void slowStepAndTry_thatBothNeedASecondConnectionForTheFirstTime_runInTurn(int size, String need) throws Exception {
+        try (PooledShop shop = new PooledShop(size)) {
+            CoordkitSetup setup = Coordkit.on(shop.pool).name("shop");
+            List<String> calls = new CopyOnWriteArrayList<>();
+            Consumer<String> borrow = name -> {
+                calls.add(name);
+                if (need.equals("id")) {
+                    setup.kit().ids(name).next();
+                } else {
+                    setup.kit()
+                            .locks()
+                            .mutex(name)
+                            .acquireAsync(MAX_WAIT)
+                            .join()
+                            .close();
+                }
+            };
+            CountDownLatch computes = new CountDownLatch(1);
+            Saga<String> report = saga("report", connection -> {
+                computes.countDown();
+                Thread.sleep(FairShares.STALL.plusMillis(300).toMillis());
+                borrow.accept("report");
+            });
+            setup.participant(WALLET, trying(connection -> borrow.accept("order")));
+            try (Coordkit kit = setup.saga(report).open()) {
+                borrow.accept("first");
+                start(kit, report, 1);
+                computes.await();
+
+                order(kit, WALLET);
+
+                assertThat(calls).containsExactly("first", "report", "order");
             }
         }
     }

@@ -68,7 +68,7 @@ class ConnectionBudgetTest {
 
     /** Takes all permits that this kind gets at once. */
     private List<BudgetPermit> takeAll(BudgetShare kind, int depth) {
-        return Stream.generate(() -> budget.take(kind, depth, () -> false))
+        return Stream.generate(() -> budget.take(kind, depth, Duration.ZERO, () -> false))
                 .limit(pool.getMaximumPoolSize())
                 .takeWhile(Optional::isPresent)
                 .map(Optional::orElseThrow)
@@ -161,6 +161,25 @@ class ConnectionBudgetTest {
         assertThat(takeAll(BudgetShare.forBranches(), 0)).isEmpty();
         passing.get(0).close();
         assertThat(takeAll(BudgetShare.forBranches(), 0)).hasSize(1);
+    }
+
+    @Test
+    void lastConnection_goesOnlyToACallThatCanWaitNoLonger_andThenToLaterOnes() throws InterruptedException {
+        open(3, "RENEWALS");
+        BudgetShare tries = BudgetShare.forBranches();
+        BudgetPermit slow = takeAll(stock, 0).get(0);
+        Thread.sleep(FairShares.STALL.toMillis());
+
+        assertThat(budget.take(tries, 0, TIMEOUT, () -> false)).isEmpty();
+        budget.take(tries, 0, TIMEOUT, () -> true).orElseThrow().close();
+        budget.take(tries, 0, TIMEOUT, () -> false).orElseThrow().close();
+
+        slow.close();
+        assertThat(takeAll(stock, 0)).hasSize(1);
+        Thread.sleep(FairShares.STALL.toMillis());
+        assertThat(budget.take(tries, 0, TIMEOUT, () -> false))
+                .as("beside the next slow step")
+                .isEmpty();
     }
 
     @Test

@@ -206,7 +206,8 @@ public final class ParticipantWorkers {
             BudgetShare share = shares.computeIfAbsent(
                     List.of(call.kind(), depth),
                     any -> call.call() instanceof BranchCall ? BudgetShare.forBranches() : BudgetShare.forSteps());
-            return budget.get().take(share, depth, this::mayWait);
+            return budget.get()
+                    .take(share, depth, call.maxWait().minusNanos(System.nanoTime() - arrived), this::mayWait);
         }
 
         private boolean mayWait() {
