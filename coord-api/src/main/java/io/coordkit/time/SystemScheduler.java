@@ -1,8 +1,8 @@
 package io.coordkit.time;
 
+import io.coordkit.internal.concurrent.DelayedTasks;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.logging.LogText;
-import io.coordkit.internal.logging.Runbook;
 import java.time.Duration;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledFuture;
@@ -17,9 +17,6 @@ import org.slf4j.LoggerFactory;
  */
 public final class SystemScheduler implements Scheduler {
     private static final Logger log = LoggerFactory.getLogger(SystemScheduler.class);
-
-    /** Loaded early, because a class whose initialization runs out of memory stays unusable. */
-    private static final Runbook RUNBOOK = Runbook.INTERNAL_TASK;
 
     private final ScheduledThreadPoolExecutor executor;
 
@@ -38,24 +35,12 @@ public final class SystemScheduler implements Scheduler {
     @Override
     public Scheduled schedule(Duration delay, Runnable task) {
         try {
-            ScheduledFuture<?> future =
-                    executor.schedule(() -> runLogged(task), Math.max(0, delay.toNanos()), TimeUnit.NANOSECONDS);
+            ScheduledFuture<?> future = executor.schedule(
+                    () -> DelayedTasks.runLogged(task), Math.max(0, delay.toNanos()), TimeUnit.NANOSECONDS);
             return () -> future.cancel(false);
         } catch (RejectedExecutionException closed) {
             log.debug("The scheduler is closed; a task that was due in {} will not run", LogText.duration(delay));
             return () -> {};
-        }
-    }
-
-    private static void runLogged(Runnable task) {
-        try {
-            task.run();
-        } catch (RuntimeException | Error e) {
-            log.error(
-                    "A scheduled task failed. This is a defect in Coordkit or in a backend, or the memory was used"
-                            + " up. {}",
-                    RUNBOOK.see(),
-                    e);
         }
     }
 

@@ -1,15 +1,24 @@
 package io.coordkit.internal.concurrent;
 
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.time.Scheduler;
 import io.coordkit.time.Scheduler.Scheduled;
 import java.time.Duration;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
-/** Runs short tasks after a delay, on a thread that exists only while tasks are waiting. Thread-safe. */
+/** Runs short tasks after a delay, on a thread that exists only while tasks are waiting. Logs their failures. Thread-safe. */
 public final class DelayedTasks implements Scheduler {
+    private static final Logger log = LoggerFactory.getLogger(DelayedTasks.class);
+
+    /** Loaded early, because a class whose initialization runs out of memory stays unusable. */
+    private static final Runbook RUNBOOK = Runbook.INTERNAL_TASK;
+
     private final ScheduledThreadPoolExecutor timer;
 
     public DelayedTasks(Threads threads) {
@@ -17,14 +26,31 @@ public final class DelayedTasks implements Scheduler {
     }
 
     public DelayedTasks(Threads threads, String name) {
-        timer = new ScheduledThreadPoolExecutor(1, threads.factory(name), new ThreadPoolExecutor.DiscardPolicy());
+        this(threads.factory(name), Duration.ofSeconds(10));
+    }
+
+    DelayedTasks(ThreadFactory threads, Duration idleTime) {
+        timer = new ScheduledThreadPoolExecutor(1, threads, new ThreadPoolExecutor.DiscardPolicy());
         timer.setRemoveOnCancelPolicy(true);
-        timer.setKeepAliveTime(10, TimeUnit.SECONDS);
+        timer.setKeepAliveTime(idleTime.toNanos(), TimeUnit.NANOSECONDS);
         timer.allowCoreThreadTimeOut(true);
     }
 
     public Future<?> after(Duration delay, Runnable task) {
-        return timer.schedule(task, delay.toNanos(), TimeUnit.NANOSECONDS);
+        return timer.schedule(() -> runLogged(task), delay.toNanos(), TimeUnit.NANOSECONDS);
+    }
+
+    /** Runs a task whose failure nobody else would see. */
+    public static void runLogged(Runnable task) {
+        try {
+            task.run();
+        } catch (RuntimeException | Error e) {
+            log.error(
+                    "A scheduled task failed. This is a defect in Coordkit or in a backend, or the memory was used"
+                            + " up. {}",
+                    RUNBOOK.see(),
+                    e);
+        }
     }
 
     @Override

@@ -44,6 +44,14 @@ public final class Threads {
         return new Threads();
     }
 
+    /** Returns a thread that all clients share, and that is not started yet. It inherits nothing from its creator. */
+    static Thread withoutOpener(String name, Runnable task) {
+        Thread thread = new Thread(null, task, name, 0, false);
+        thread.setDaemon(true);
+        thread.setContextClassLoader(Threads.class.getClassLoader());
+        return thread;
+    }
+
     /** Returns a thread that is not started yet. */
     public Thread create(String name, Runnable task) {
         lock.lock();

@@ -1,5 +1,6 @@
 package io.coordkit.internal.concurrent;
 
+import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.concurrent.CompletableFuture;
@@ -40,7 +41,7 @@ final class WorkerPool extends ThreadPoolExecutor {
                             + " of processes",
                     getPoolSize());
             if (getPoolSize() == 0) {
-                CompletableFuture.delayedExecutor(1, TimeUnit.SECONDS, this).execute(task);
+                SharedTimer.after(Duration.ofSeconds(1), () -> execute(task));
             } else if (!getQueue().offer(task)) {
                 throw noThread;
             }

@@ -48,7 +48,7 @@ public final class BaseLine implements BeforeAllCallback, BeforeEachCallback, Af
 
     /**
      * The beginnings of the names of threads that are not checked. These threads belong to the JVM, the JDK's pools or
-     * the test framework. They are shared and do not end.
+     * the test framework. They are shared, and most do not end.
      */
     private static final Set<String> SHARED_THREADS = Set.of(
             "process reaper",
@@ -64,6 +64,7 @@ public final class BaseLine implements BeforeAllCallback, BeforeEachCallback, Af
             "Master-Poller",
             "junit-",
             "surefire-",
+            "coordkit-timer", // of all clients together; a timeout may wait there after its client has closed
             "coordkit-proxy-accept", // of the proxy for a shared server outside this JVM
             "testcontainers-", // its connection to the clean-up container lasts as long as the JVM
             "ducttape-", // of Testcontainers

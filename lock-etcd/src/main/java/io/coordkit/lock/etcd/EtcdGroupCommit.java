@@ -1,6 +1,7 @@
 package io.coordkit.lock.etcd;
 
 import io.coordkit.etcd.internal.EtcdFailures;
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.coordkit.lock.etcd.EtcdTransactions.CreatedKey;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.kv.TxnResponse;
@@ -115,7 +116,7 @@ final class EtcdGroupCommit {
 
     private void sendWithin(Duration delay) {
         if (scheduled.compareAndSet(false, true)) {
-            EtcdLockCalls.later(delay, () -> {
+            SharedTimer.after(delay, () -> {
                 scheduled.set(false);
                 sendAll();
             });

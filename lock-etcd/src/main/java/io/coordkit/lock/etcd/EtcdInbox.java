@@ -1,5 +1,6 @@
 package io.coordkit.lock.etcd;
 
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Watch;
 import io.etcd.jetcd.options.WatchOption;
@@ -57,7 +58,7 @@ final class EtcdInbox {
         }
         if (isUsed || !waiters.isEmpty()) {
             isUsed = false;
-            EtcdLockCalls.later(idleTime, () -> closeWhenIdle(checked));
+            SharedTimer.after(idleTime, () -> closeWhenIdle(checked));
         } else {
             close();
         }

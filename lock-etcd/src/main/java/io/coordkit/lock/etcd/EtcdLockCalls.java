@@ -2,9 +2,9 @@ package io.coordkit.lock.etcd;
 
 import io.coordkit.etcd.internal.EtcdFailures;
 import io.coordkit.internal.concurrent.CallTimeouts;
+import io.coordkit.internal.concurrent.SharedTimer;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
@@ -65,7 +65,7 @@ record EtcdLockCalls(Duration limit, CallTimeouts timeouts) {
             if (failure == null) {
                 result.complete(answer);
             } else if (attemptsLeft > 1 && EtcdFailures.mayBeBetterElsewhere(failure)) {
-                later(PAUSE, () -> attempt(what, call, attemptsLeft - 1, result));
+                SharedTimer.after(PAUSE, () -> attempt(what, call, attemptsLeft - 1, result));
             } else {
                 result.completeExceptionally(EtcdFailures.explain(what, failure, limit));
             }
@@ -78,11 +78,5 @@ record EtcdLockCalls(Duration limit, CallTimeouts timeouts) {
                 .exceptionallyCompose(failure -> EtcdFailures.isLeaseGone(failure)
                         ? CompletableFuture.completedFuture(null)
                         : CompletableFuture.failedFuture(failure));
-    }
-
-    /** Runs an action after a delay, on the thread that the JDK uses for timeouts. The action must be short. */
-    static void later(Duration delay, Runnable action) {
-        CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
-                .execute(action);
     }
 }

@@ -1,6 +1,7 @@
 package io.coordkit.lock.etcd;
 
 import io.coordkit.etcd.internal.EtcdFailures;
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KeyValue;
 import java.time.Duration;
@@ -57,7 +58,7 @@ final class EtcdRelay {
     /** Wakes the waiter, unless a baton does that within a moment. A read would delay that baton. */
     void wakeUnlessBatonArrives() {
         if (received == null) {
-            EtcdLockCalls.later(BATON_DELAY, () -> {
+            SharedTimer.after(BATON_DELAY, () -> {
                 if (received == null) {
                     wakeOnce();
                 }

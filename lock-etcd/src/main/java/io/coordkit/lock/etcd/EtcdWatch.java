@@ -1,5 +1,6 @@
 package io.coordkit.lock.etcd;
 
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Watch;
 import io.etcd.jetcd.options.WatchOption;
@@ -71,7 +72,7 @@ final class EtcdWatch {
     void stopAfter(Duration delay) {
         Subscription over = current.getAndSet(null);
         if (over != null) {
-            EtcdLockCalls.later(delay, over::end);
+            SharedTimer.after(delay, over::end);
         }
     }
 
@@ -132,7 +133,7 @@ final class EtcdWatch {
         @Override
         public void onError(Throwable failure) {
             int broken = breaks.incrementAndGet();
-            EtcdLockCalls.later(LONGEST_BREAK, () -> {
+            SharedTimer.after(LONGEST_BREAK, () -> {
                 if (!over && resumedBreaks < broken && breaks.get() == broken) {
                     end();
                     wake.run(); // the next request starts a new watch
@@ -144,7 +145,7 @@ final class EtcdWatch {
         public void onCompleted() {
             if (!over) {
                 over = true;
-                EtcdLockCalls.later(PAUSE_AFTER_END, wake);
+                SharedTimer.after(PAUSE_AFTER_END, wake);
             }
         }
     }

@@ -2,6 +2,7 @@ package io.coordkit.lock.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.testkit.server.CoordkitServers;
@@ -20,7 +21,7 @@ class EtcdSlowStartTest {
             String uri = "etcd://" + proxy.address();
             EtcdLocks.connect(uri).close(); // loads the classes, so that the next start asks at once
             proxy.cut();
-            EtcdLockCalls.later(Duration.ofSeconds(10), proxy::mend);
+            SharedTimer.after(Duration.ofSeconds(10), proxy::mend);
             try (LockClient locks = EtcdLocks.connect(uri);
                     Hold hold = locks.mutex("slow-start").acquire(LONG)) {
                 assertThat(hold.isHeld()).isTrue();

@@ -19,6 +19,7 @@ import static io.coordkit.redis.internal.ScriptCommand.ZSCORE;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.coordkit.redis.internal.CommandCheck;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.internal.RedisFailure;
@@ -31,7 +32,6 @@ import java.util.Map;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -103,9 +103,7 @@ final class NodeCheck {
 
     private <T> T await(CompletionStage<T> answer) {
         try {
-            return answer.toCompletableFuture()
-                    .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS)
-                    .join();
+            return SharedTimer.failAfter(limit, answer.toCompletableFuture()).join();
         } catch (CompletionException e) {
             throw new BackendUnreachableException(RedisFailure.reason(e), e.getCause());
         }

@@ -1,6 +1,7 @@
 package io.coordkit.lock.redlock;
 
 import io.coordkit.BackendUnreachableException;
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.coordkit.lock.LockPage;
 import io.coordkit.lock.LockStatus;
 import io.coordkit.lock.spi.AdminBackend;
@@ -18,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
@@ -51,10 +51,8 @@ final class RedlockAdmin implements AdminBackend {
     public CompletionStage<LockPage> page(String prefix, String after, int limit) {
         int nodes = backend.nodes().size();
         RedlockScan scan = RedlockScan.parse(after, nodes);
-        return backend.nodes()
-                .get(scan.node())
-                .names(prefix, scan.position(), limit)
-                .orTimeout(PAGE_TIMEOUT.toNanos(), TimeUnit.NANOSECONDS)
+        CompletableFuture<ScanStep> names = backend.nodes().get(scan.node()).names(prefix, scan.position(), limit);
+        return SharedTimer.failAfter(PAGE_TIMEOUT, names)
                 .handle((step, failure) -> failure == null
                         ? new ScanStep(step.keys(), scan.next(step.next(), nodes))
                         : new ScanStep(List.of(), scan.withoutNode(nodes)))
@@ -116,9 +114,7 @@ final class RedlockAdmin implements AdminBackend {
         for (int i = 0; i < asked.length; i++) {
             int number = i;
             RedlockNode node = backend.nodes().get(number);
-            asked[number] = question.apply(node)
-                    .copy()
-                    .orTimeout(timeout.toNanos(), TimeUnit.NANOSECONDS)
+            asked[number] = SharedTimer.failAfter(timeout, question.apply(node).copy())
                     .thenAccept(answer -> answers.put(number, answer))
                     .exceptionally(failure -> {
                         silent.add(node + ": " + RedisFailure.reason(failure));

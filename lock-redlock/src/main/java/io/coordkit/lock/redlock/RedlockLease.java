@@ -1,6 +1,7 @@
 package io.coordkit.lock.redlock;
 
 import io.coordkit.internal.concurrent.Backoff;
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.coordkit.lock.redlock.RedlockRenewals.Vote;
 import io.coordkit.lock.spi.Renewal;
 import java.time.Duration;
@@ -8,7 +9,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 
 /**
  * Sets how long the nodes keep their votes for one lock request. Thread-safe.
@@ -86,8 +86,7 @@ final class RedlockLease {
             RedlockRequest request, RedlockNode node, CompletableFuture<?> release, long began, int attempt) {
         var unused = release.whenComplete((reply, failure) -> {
             if (failure != null) {
-                CompletableFuture.delayedExecutor(RETRIES.after(attempt).toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
-                        .execute(() -> repeat(request, node, began, attempt + 1));
+                SharedTimer.after(RETRIES.after(attempt), () -> repeat(request, node, began, attempt + 1));
             }
         });
     }

@@ -1,5 +1,6 @@
 package io.coordkit.lock.redlock;
 
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.coordkit.lock.LockGuarantee;
 import io.coordkit.lock.LockGuarantees;
 import io.coordkit.lock.spi.AdminBackend;
@@ -103,7 +104,7 @@ final class RedlockLockBackend implements LockBackend {
 
     /** Returns a copy of the call that fails after the node timeout. The call itself continues. */
     <T> CompletableFuture<T> withTimeout(CompletableFuture<T> call) {
-        return call.copy().orTimeout(options.nodeTimeout().toNanos(), TimeUnit.NANOSECONDS);
+        return SharedTimer.failAfter(options.nodeTimeout(), call.copy());
     }
 
     /**

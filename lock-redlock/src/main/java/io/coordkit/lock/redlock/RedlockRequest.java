@@ -3,6 +3,7 @@ package io.coordkit.lock.redlock;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.concurrent.Backoff;
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.Renewal;
@@ -16,7 +17,6 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import java.util.function.Supplier;
@@ -188,9 +188,7 @@ final class RedlockRequest implements Candidacy {
     }
 
     private CompletionStage<Answer> proposeAfter(Duration pause, long askedAt) {
-        return CompletableFuture.supplyAsync(
-                        () -> propose(askedAt),
-                        CompletableFuture.delayedExecutor(pause.toNanos(), TimeUnit.NANOSECONDS, Runnable::run))
+        return CompletableFuture.supplyAsync(() -> propose(askedAt), task -> SharedTimer.after(pause, task))
                 .thenCompose(answer -> answer);
     }
 

@@ -1,12 +1,12 @@
 package io.coordkit.lock.zookeeper;
 
 import io.coordkit.internal.concurrent.Backoff;
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.coordkit.time.Scheduler;
 import java.time.Duration;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
@@ -48,8 +48,7 @@ final class NodeRemovals {
 
     private synchronized void later(Duration delay, Runnable retry) {
         if (withoutTimer) {
-            CompletableFuture.delayedExecutor(delay.toNanos(), TimeUnit.NANOSECONDS, Runnable::run)
-                    .execute(retry);
+            SharedTimer.after(delay, retry);
         } else {
             scheduled.add(retry);
             timer.schedule(delay, () -> runOnce(retry));

@@ -6,6 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClass;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import io.coordkit.config.Settings;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
@@ -35,28 +37,40 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The application may keep the JDK's common pool busy, so the library must not wait for that pool. */
+/** The application may keep the JDK's common pool and shared timer busy, so the library must not wait for them. */
 class CommonPoolTest {
     private static final Pattern USES_POOL = Pattern.compile(String.join(
             "|",
-            "java.util.concurrent.Complet\\w+\\.(\\w+Async|delayedExecutor|defaultExecutor)\\((?!.*Executor\\))",
+            "java.util.concurrent.Complet\\w+\\.(\\w+Async|defaultExecutor)\\((?!.*Executor\\))",
             "java.util.concurrent.(ForkJoin|SubmissionPublisher)",
             "java.net.http.HttpClient.sendAsync",
             "java.lang.Process\\w*.onExit",
             "java.util.[\\w.]+\\.parallel"));
 
+    private static final Pattern USES_TIMER =
+            Pattern.compile("[\\w.$]+\\.(orTimeout|completeOnTimeout|delayedExecutor)\\(");
+
     @Test
     void noClassOfTheLibrary_usesThePool() {
-        List<JavaAccess<?>> accesses = MainCode.LIBRARY.stream()
-                .flatMap(type -> type.getAccessesFromSelf().stream())
-                .toList();
+        assertThat(accesses(MainCode.LIBRARY, USES_POOL)).isEmpty();
+    }
 
-        assertThat(accesses)
-                .isNotEmpty()
-                .filteredOn(access ->
-                        USES_POOL.matcher(access.getTarget().getFullName()).lookingAt())
+    @Test
+    void noClassOfTheLibraryOrItsTools_usesTheTimer() {
+        JavaClasses product =
+                MainCode.CLASSES.that(JavaClass.Predicates.resideOutsideOfPackage("io.coordkit.testkit.."));
+
+        assertThat(accesses(product, USES_TIMER)).as("Use SharedTimer").isEmpty();
+    }
+
+    private static List<String> accesses(JavaClasses classes, Pattern target) {
+        assertThat(classes).isNotEmpty();
+        return classes.stream()
+                .flatMap(type -> type.getAccessesFromSelf().stream())
+                .filter(access ->
+                        target.matcher(access.getTarget().getFullName()).lookingAt())
                 .map(JavaAccess::getDescription)
-                .isEmpty();
+                .toList();
     }
 
     /** This also covers the client libraries. */

@@ -16,8 +16,7 @@ import java.util.stream.Stream;
 
 /** The transaction logs of a release, in a class loader of their own. */
 final class ReleasedLogs implements AutoCloseable {
-    static final List<String> COMMITS =
-            List.of("fa806adb", "e350e18e", "5277d40a", "1d5e86ec", "3f231660", "691c3699");
+    static final List<String> COMMITS = List.of("fa806adb", "e350e18e", "5277d40a", "1d5e86ec", "3f231660", "691c3699");
 
     private final URLClassLoader classes;
     private final BiFunction<Object, String, List<String>> user;

@@ -1,6 +1,7 @@
 package io.coordkit.redis.internal;
 
 import io.coordkit.BackendUnreachableException;
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.coordkit.redis.internal.RedisConnection.ScriptForm;
 import java.time.Duration;
 import java.util.ArrayDeque;
@@ -12,7 +13,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -89,8 +89,7 @@ public final class AcknowledgedCalls {
                 .flatMap(primary -> primary.detach().stream())
                 .map(connection -> connection.close().toCompletableFuture())
                 .toArray(CompletableFuture<?>[]::new);
-        CompletableFuture.allOf(closing)
-                .orTimeout(CLOSE_WAIT.toNanos(), TimeUnit.NANOSECONDS)
+        SharedTimer.failAfter(CLOSE_WAIT, CompletableFuture.allOf(closing))
                 .exceptionally(failure -> null)
                 .join();
     }
@@ -186,9 +185,9 @@ public final class AcknowledgedCalls {
         private CompletionStage<?> send(DirectConnection open, List<Call> batch) {
             List<CompletableFuture<List<Object>>> replies =
                     batch.stream().map(call -> call.send(open)).toList();
-            return open.awaitReplicas(replicas, REPLICA_TIMEOUT)
-                    .toCompletableFuture()
-                    .orTimeout(DirectConnection.ANSWER_LIMIT.toNanos(), TimeUnit.NANOSECONDS)
+            return SharedTimer.failAfter(
+                            DirectConnection.ANSWER_LIMIT,
+                            open.awaitReplicas(replicas, REPLICA_TIMEOUT).toCompletableFuture())
                     .handle((count, failure) -> {
                         boolean intact = open.isIntact();
                         if (failure != null) { // for example, the server is silent or has become a replica

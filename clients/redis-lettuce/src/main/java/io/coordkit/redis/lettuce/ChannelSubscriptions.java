@@ -1,5 +1,6 @@
 package io.coordkit.redis.lettuce;
 
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.lettuce.core.pubsub.RedisPubSubAdapter;
 import io.lettuce.core.pubsub.StatefulRedisPubSubConnection;
 import java.time.Duration;
@@ -84,11 +85,8 @@ final class ChannelSubscriptions {
             if (listening.add(connection)) {
                 connection.addListener(listener);
             }
-            return connection
-                    .async()
-                    .subscribe(channel)
-                    .toCompletableFuture()
-                    .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS);
+            return SharedTimer.failAfter(
+                    limit, connection.async().subscribe(channel).toCompletableFuture());
         });
     }
 

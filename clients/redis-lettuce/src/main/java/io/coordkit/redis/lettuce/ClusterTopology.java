@@ -1,6 +1,7 @@
 package io.coordkit.redis.lettuce;
 
 import io.coordkit.BackendUnreachableException;
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.coordkit.internal.logging.Throttle;
 import io.lettuce.core.api.StatefulRedisConnection;
 import io.lettuce.core.api.async.RedisScriptingAsyncCommands;
@@ -20,7 +21,6 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /** Connections to the nodes of a cluster, as the client's view of the cluster names them. */
@@ -60,8 +60,8 @@ final class ClusterTopology implements LettuceTopology {
                     .sorted(Comparator.comparing(RedisClusterNode::getNodeId)) // a scan needs the same order each time
                     .map(node -> connection.getConnectionAsync(node.getNodeId()))
                     .toList();
-            return CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new))
-                    .orTimeout(LazyConnection.LIMIT.toNanos(), TimeUnit.NANOSECONDS)
+            return SharedTimer.failAfter(
+                            LazyConnection.LIMIT, CompletableFuture.allOf(all.toArray(CompletableFuture<?>[]::new)))
                     .thenApply(done -> all.stream().map(CompletableFuture::join).toList());
         });
     }
@@ -88,12 +88,10 @@ final class ClusterTopology implements LettuceTopology {
         int colon = primary.lastIndexOf(':');
         LazyConnection<StatefulRedisClusterConnection<String, String>> separate =
                 new LazyConnection<>(() -> client.connect(StringCodec.UTF8));
-        return new Separate(
-                separate.get()
-                        .thenCompose(cluster -> cluster.getConnectionAsync(
-                                primary.substring(0, colon), Integer.parseInt(primary.substring(colon + 1))))
-                        .orTimeout(LazyConnection.LIMIT.toNanos(), TimeUnit.NANOSECONDS),
-                separate::replace);
+        CompletableFuture<StatefulRedisConnection<String, String>> connected = separate.get()
+                .thenCompose(cluster -> cluster.getConnectionAsync(
+                        primary.substring(0, colon), Integer.parseInt(primary.substring(colon + 1))));
+        return new Separate(SharedTimer.failAfter(LazyConnection.LIMIT, connected), separate::replace);
     }
 
     /**
@@ -119,10 +117,8 @@ final class ClusterTopology implements LettuceTopology {
         }
         String id = node.substring(number.length());
         subscribedAt.add(id);
-        return subscriptions
-                .get()
-                .thenCompose(connection -> connection.getConnectionAsync(id))
-                .orTimeout(LazyConnection.LIMIT.toNanos(), TimeUnit.NANOSECONDS);
+        return SharedTimer.failAfter(
+                LazyConnection.LIMIT, subscriptions.get().thenCompose(connection -> connection.getConnectionAsync(id)));
     }
 
     /** Without this check, a client whose own refresh is switched off would continue to call a dead node. */

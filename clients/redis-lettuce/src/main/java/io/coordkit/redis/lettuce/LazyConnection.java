@@ -1,5 +1,6 @@
 package io.coordkit.redis.lettuce;
 
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.coordkit.internal.concurrent.Threads;
 import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.api.StatefulConnection;
@@ -52,7 +53,7 @@ final class LazyConnection<C extends StatefulConnection<String, String>> {
         if (closed) {
             return CompletableFuture.failedFuture(closedFailure());
         }
-        CompletableFuture<C> fresh = new CompletableFuture<C>().orTimeout(LIMIT.toNanos(), TimeUnit.NANOSECONDS);
+        CompletableFuture<C> fresh = SharedTimer.failAfter(LIMIT, new CompletableFuture<>());
         attempt = fresh;
         Duration pause = latest == null ? Duration.ZERO : AFTER_FAILURE;
         Thread thread = threads.start("coordkit-redis-connect", () -> open(fresh, pause));

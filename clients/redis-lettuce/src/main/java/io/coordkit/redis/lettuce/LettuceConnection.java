@@ -1,5 +1,6 @@
 package io.coordkit.redis.lettuce;
 
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.coordkit.redis.internal.DirectAccess;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.internal.RedisFailure;
@@ -20,7 +21,6 @@ import java.util.Spliterator;
 import java.util.Spliterators;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
@@ -121,8 +121,7 @@ final class LettuceConnection implements RedisConnection {
         return converting(topology.primaries().thenCompose(primaries -> {
             List<CompletableFuture<T>> answers = new ArrayList<>();
             primaries.forEach(primary -> answers.add(call.apply(primary).toCompletableFuture()));
-            return CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new))
-                    .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS)
+            return SharedTimer.failAfter(limit, CompletableFuture.allOf(answers.toArray(CompletableFuture<?>[]::new)))
                     .thenApply(done ->
                             answers.stream().map(CompletableFuture::join).toList());
         }));
@@ -149,15 +148,15 @@ final class LettuceConnection implements RedisConnection {
             if (from.primary() >= primaries.size()) {
                 return CompletableFuture.completedFuture(ScanStep.END);
             }
-            return primaries
+            CompletableFuture<ScanStep> step = primaries
                     .get(from.primary())
                     .async()
                     .scan(
                             ScanCursor.of(from.cursor()),
                             ScanArgs.Builder.matches(pattern).limit(count))
                     .thenApply(found -> new ScanStep(found.getKeys(), from.next(found.getCursor(), primaries.size())))
-                    .toCompletableFuture()
-                    .orTimeout(limit.toNanos(), TimeUnit.NANOSECONDS);
+                    .toCompletableFuture();
+            return SharedTimer.failAfter(limit, step);
         }));
     }
 

@@ -1,6 +1,7 @@
 package io.coordkit.redis.lettuce;
 
 import io.coordkit.BackendUnreachableException;
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.redis.internal.RedisFailure;
 import io.lettuce.core.RedisCommandExecutionException;
@@ -11,7 +12,6 @@ import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -52,9 +52,9 @@ final class LettuceFailure {
 
     /** Whether a command remains without an answer for the given time. An error from the server is an answer. */
     static CompletableFuture<Boolean> isSilent(CompletionStage<?> command, Duration limit) {
-        return command.toCompletableFuture()
-                .handle((answer, failure) -> failure != null && !isFromServer(failure))
-                .completeOnTimeout(true, limit.toNanos(), TimeUnit.NANOSECONDS);
+        CompletableFuture<Boolean> silent =
+                command.toCompletableFuture().handle((answer, failure) -> failure != null && !isFromServer(failure));
+        return SharedTimer.completeAfter(limit, true, silent);
     }
 
     private static boolean isFromServer(Throwable failure) {

@@ -1,5 +1,6 @@
 package io.coordkit.redis.lettuce;
 
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.RedisConnectionException;
 import io.lettuce.core.RedisException;
@@ -116,11 +117,9 @@ final class SentinelWatch {
     private CompletableFuture<InetSocketAddress> askForPrimary() {
         String name = uri.getSentinelMasterId();
         return sentinel.get()
-                .thenCompose(connection -> connection
-                        .async()
-                        .getMasterAddrByName(name)
-                        .toCompletableFuture()
-                        .orTimeout(ANSWER_LIMIT.toNanos(), TimeUnit.NANOSECONDS)
+                .thenCompose(connection -> SharedTimer.failAfter(
+                                ANSWER_LIMIT,
+                                connection.async().getMasterAddrByName(name).toCompletableFuture())
                         .thenApply(address -> {
                             if (address instanceof InetSocketAddress primary) {
                                 return primary;

@@ -1,5 +1,6 @@
 package io.coordkit.lock.internal.engine;
 
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockLostException;
@@ -164,8 +165,7 @@ final class LockHold implements Hold, AwaitedRelease {
             return CompletableFuture.completedFuture(null);
         }
         // Not the client's timer, which stops when the client closes.
-        return released.copy()
-                .completeOnTimeout(false, RELEASE_WAIT.toNanos(), TimeUnit.NANOSECONDS)
+        return SharedTimer.completeAfter(RELEASE_WAIT, false, released.copy())
                 .thenRunAsync(() -> {}, lock::runCallback);
     }
 

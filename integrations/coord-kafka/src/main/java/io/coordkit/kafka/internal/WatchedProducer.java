@@ -1,11 +1,11 @@
 package io.coordkit.kafka.internal;
 
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.coordkit.internal.logging.LogText;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.kafka.clients.producer.BufferExhaustedException;
 import org.apache.kafka.clients.producer.Producer;
@@ -56,7 +56,7 @@ final class WatchedProducer {
             }
             verdict.completeExceptionally(failed(record.topic(), null, e));
         } finally {
-            var unused = verdict.orTimeout(settings.answerLimit().toMillis(), TimeUnit.MILLISECONDS);
+            var unused = SharedTimer.failAfter(settings.answerLimit(), verdict);
         }
         CompletableFuture<Boolean> result = new CompletableFuture<>();
         var unused = verdict.whenComplete((done, failure) -> {

@@ -1,5 +1,6 @@
 package io.coordkit.txn.coordinator.internal;
 
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.coordkit.internal.logging.Runbook;
 import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.AbortCode;
@@ -14,7 +15,6 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -69,8 +69,8 @@ final class UnknownOutcomeResolver {
             log.info(
                     "{} transactions with an unknown outcome are resolved before new ones are accepted",
                     attempts.size());
-            firstAttempts = CompletableFuture.allOf(attempts.toArray(CompletableFuture[]::new))
-                    .completeOnTimeout(null, MAX_REFUSAL.toNanos(), TimeUnit.NANOSECONDS);
+            firstAttempts = SharedTimer.completeAfter(
+                    MAX_REFUSAL, null, CompletableFuture.allOf(attempts.toArray(CompletableFuture[]::new)));
         }
     }
 

@@ -1,10 +1,10 @@
 package io.coordkit.redis.redisson.internal;
 
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.coordkit.internal.logging.Throttle;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
@@ -43,9 +43,9 @@ final class RedissonReconnects {
         if (client.getConfig().isSentinelConfig() || client.getConfig().isClusterConfig() || !reconnects.tryPass()) {
             return CompletableFuture.completedStage(null);
         }
-        return CompletableFuture.allOf(
-                        connections().map(RedissonReconnects::closeWhenIdle).toArray(CompletableFuture<?>[]::new))
-                .completeOnTimeout(null, ANSWER_LIMIT.toNanos(), TimeUnit.NANOSECONDS);
+        CompletableFuture<Void> closed = CompletableFuture.allOf(
+                connections().map(RedissonReconnects::closeWhenIdle).toArray(CompletableFuture<?>[]::new));
+        return SharedTimer.completeAfter(ANSWER_LIMIT, null, closed);
     }
 
     private static CompletableFuture<?> closeWhenIdle(RedisConnection connection) {
