@@ -74,6 +74,17 @@ class LockCommandsTest {
         return Patiently.open(() -> Coordkit.open(CoordkitConfig.fromMap(settings(store, store.uri()))));
     }
 
+    /** An acquire returns with the votes of a quorum, while the last node may still be written. */
+    private static void awaitVotesOfAllNodes(TestStore store, int locks) {
+        String votes = store.prefix() + ":ckr:*:l:*";
+        for (RedisServer node : Servers.shared().redisNodes(3)) {
+            Patiently.await(
+                    "the votes of " + node.address(),
+                    WAIT,
+                    () -> node.command("KEYS", votes).lines().count() == locks);
+        }
+    }
+
     static Ctl read(Map<String, String> settings, String... arguments) {
         return untilConnected(() -> Ctl.with(settings, arguments));
     }
@@ -105,6 +116,9 @@ class LockCommandsTest {
             Hold hold = kit.locks().mutex("sku:1").withLease(TTL).acquire(WAIT);
             kit.locks().mutex("sku:<b>\u001b[2J").acquire(WAIT);
             kit.locks().mutex("other").acquire(WAIT);
+            if (kind == Kind.REDLOCK) {
+                awaitVotesOfAllNodes(store, 3);
+            }
             Map<String, String> reader = settings(store, store.reader().call());
             String before = store.contents().call();
             String token = Long.toString(hold.token());
