@@ -21,9 +21,10 @@ final class ReadmeTable {
     private static final List<Row> ROWS = List.of(
             new Row(
                     "Redis",
-                    "Redis, 8 threads with their own locks",
+                    "Redis, 8 threads with their own reentrant locks",
                     "Spring's `RedisLockRegistry`",
-                    twice(RedisTable::besideSpring, 5)),
+                    twice(RedisTable::besideSpring, 15)),
+            new Row("RLock", "Redis, 8 threads with their own reentrant locks", "Redisson's `RLock`", twice(RedisTable::besideRLock, 15)),
             new Row(
                     "Redlock",
                     "Redlock on 3 servers, 8 threads with their own locks",

@@ -43,6 +43,13 @@ final class RedisPeers implements AutoCloseable {
         return locks;
     }
 
+    /** Opened by its URI alone, so Coordkit creates a Redisson client. */
+    LockClient locksWithDefaults() {
+        LockClient locks = Locks.open(uri);
+        open.add(locks::close);
+        return locks;
+    }
+
     LockClient locksOverRedisson() {
         LockClient locks = RedisLocks.using(redisson());
         open.add(0, locks::close);

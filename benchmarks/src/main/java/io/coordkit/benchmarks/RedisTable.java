@@ -62,11 +62,21 @@ final class RedisTable {
         return table;
     }
 
-    /** Eight threads with locks of their own. Spring's lock has its default type, which sends no messages. */
+    /** Spring's lock has its default type, which sends no messages. */
     static Comparison besideSpring(Network network, Duration warmUp) throws Exception {
+        return beside(peers -> peers.springIntegration(RedisLockType.SPIN_LOCK), network, warmUp);
+    }
+
+    static Comparison besideRLock(Network network, Duration warmUp) throws Exception {
+        return beside(RedisPeers::rLock, network, warmUp);
+    }
+
+    /** Eight threads with reentrant locks of their own. Both sides wait for the release. */
+    private static Comparison beside(Function<RedisPeers, Pair> peer, Network network, Duration warmUp)
+            throws Exception {
         try (RedisPeers peers = new RedisPeers(network)) {
-            Pair spring = peers.springIntegration(RedisLockType.SPIN_LOCK);
-            return Comparison.ofOwnLocks(CONTENDERS, peers.coordkitOverLettuce(), spring, warmUp);
+            return Comparison.ofOwnLocks(
+                    CONTENDERS, RedisPeers.reentrant(peers.locksWithDefaults()), peer.apply(peers), warmUp);
         }
     }
 
