@@ -15,6 +15,7 @@ import jakarta.persistence.EntityManagerFactory;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -171,11 +172,23 @@ class CallerEntitiesTest {
         }
     }
 
+    private void updateOrder(String columns) {
+        new JdbcTemplate(pool).update("UPDATE orders SET " + columns + " WHERE id = ?", order.id);
+    }
+
+    /** Flushes the request's session, and reads the order's row. */
+    private String storedAfterFlush(String columns) {
+        transactional(() -> {});
+        String query = "SELECT CONCAT_WS(' ', " + columns + ", NULL) FROM orders WHERE id = ?";
+        return String.valueOf(new JdbcTemplate(pool).queryForObject(query, String.class, order.id));
+    }
+
     enum Write {
         PROPERTY,
         VERSIONED_CHILD,
         ELEMENT,
         NEW_COLLECTION,
+        NEW_COLLECTION_OF_COPY,
         NEW_CHILD,
         ORPHAN,
         DELETE,
@@ -197,6 +210,7 @@ class CallerEntitiesTest {
             case VERSIONED_CHILD -> find().line("tea").pieces = 5;
             case ELEMENT -> find().tags.add("gift");
             case NEW_COLLECTION -> find().tags = new HashSet<>(Set.of("gift"));
+            case NEW_COLLECTION_OF_COPY -> order.tags = new HashSet<>(Set.of("gift"));
             case NEW_CHILD -> entities.persist(find().add("pot"));
             case ORPHAN -> find().lines.remove(find().line("tea"));
             case DELETE -> entities.remove(entities.getReference(Order.class, order.id));
@@ -295,40 +309,166 @@ class CallerEntitiesTest {
     @Test
     void changedCopy_doesNotOverwriteWhatSqlHasStored() {
         ownWrites(() -> {
-            new JdbcTemplate(pool).update("UPDATE orders SET state = 'paid', receipt = 'due' WHERE id = ?", order.id);
+            updateOrder("state = 'paid'");
             order.receipt = "printed";
         });
 
-        assertThat(order.receipt).isEqualTo("printed");
-        assertThat(storedAfterReceipt()).startsWith("paid sent");
+        assertThat(storedAfterFlush("state, receipt")).isEqualTo("paid printed");
+        assertThat(warnings.texts()).isEmpty();
     }
 
     @Test
-    void versionedCopy_thatMirrorsAnSqlUpdate_isReloaded() {
-        Order.Line tea = order.line("tea");
-
+    void propertyThatChangedInTheRowToo_takesTheRowsValue_withAWarning() {
         ownWrites(() -> {
-            new JdbcTemplate(pool).update("UPDATE line SET pieces = 5, version = version + 1 WHERE id = ?", tea.id);
-            tea.pieces = 5;
+            updateOrder("receipt = 'due'");
+            order.receipt = "printed";
         });
 
-        assertThat(storedAfterReceipt()).isEqualTo("new sent [web] [cup1, tea6]");
+        assertThat(storedAfterFlush("receipt")).isEqualTo(order.receipt).isEqualTo("due");
+        assertThat(warnings.texts()).singleElement().asString().contains("Order.receipt", "the row's value");
     }
 
     @Test
-    void versionedCopy_withAnotherChange_stillConflictsWithOtherWriters() {
+    void mirroredCounts_doNotOverwriteOtherWriters() {
+        updateOrder("views = views + 10, grams = grams + 10");
+
+        ownWrites(() -> {
+            updateOrder("views = views + 1, grams = grams + 1");
+            order.views++;
+            order.parcel.grams++;
+        });
+        updateOrder("views = views + 100, grams = grams + 100");
+
+        assertThat(List.of(order.views, order.parcel.grams)).containsOnly(11);
+        assertThat(storedAfterFlush("views, grams")).isEqualTo("111 111");
+    }
+
+    @Test
+    void mirroredCount_doesNotOverwriteAHiddenRowEither() {
+        transactional(() -> {
+            order.converted = new Order.Note();
+            order.json = new Order.JsonNote();
+        });
+
+        ownWrites(() -> {
+            updateOrder("views = views + 11, state = 'cancelled'");
+            order.views++;
+            order.receipt = "printed";
+        });
+
+        assertThat(storedAfterFlush("views, state, receipt, converted")).isEqualTo("11 cancelled printed fragile");
+        assertThat(order.json).isNotNull();
+    }
+
+    @Test
+    void changesOfOtherColumns_stayBesideAMirroredCount() {
+        ownWrites(() -> {
+            updateOrder("grams = grams + 11");
+            order.parcel.grams++;
+            order.parcel.label = "express";
+            order.views++;
+            order.courier = new Order.Courier();
+            order.bill();
+        });
+
+        assertThat(storedAfterFlush("grams, label, views, courier_id > 0")).isEqualTo("11 express 1 TRUE");
+        assertThat(storedAfterReceipt()).startsWith("new billed");
+    }
+
+    @Test
+    void referenceThatChangedInTheRowToo_takesTheRowsValue() {
+        Order.Courier first = new Order.Courier();
+        Order.Courier second = new Order.Courier();
+        transactional(() -> List.of(first, second).forEach(entities::persist));
+
+        ownWrites(() -> {
+            updateOrder("courier_id = " + first.id);
+            order.courier = second;
+        });
+
+        assertThat(storedAfterFlush("courier_id")).isEqualTo(first.id.toString());
+    }
+
+    @Test
+    void timeThatTheColumnHasRounded_isNoChangeOfTheRow() {
+        transactional(() -> order.changed = Instant.ofEpochSecond(1, 123_456_789));
+
+        ownWrites(() -> order.changed = Instant.ofEpochSecond(2));
+
+        assertThat(order.changed).isEqualTo(Instant.ofEpochSecond(2));
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void versionedCopy_thatMirrorsAnSqlUpdate_isReloaded(boolean raisesVersion) {
         Order.Line tea = order.line("tea");
-        new JdbcTemplate(pool).update("UPDATE line SET pieces = 7, version = version + 1 WHERE id = ?", tea.id);
+        String add = "UPDATE line SET pieces = pieces + ?, version = version + ? WHERE id = ?";
+        new JdbcTemplate(pool).update(add, 10, raisesVersion ? 1 : 0, tea.id);
 
-        ownWrites(() -> tea.pieces = 5);
+        ownWrites(() -> {
+            new JdbcTemplate(pool).update(add, 5, raisesVersion ? 1 : 0, tea.id);
+            tea.pieces += 5;
+        });
 
-        assertThat(catchThrowable(this::storedAfterReceipt)).hasStackTraceContaining("OptimisticLock");
+        assertThat(storedAfterReceipt()).isEqualTo("new sent [web] [cup1, tea16]");
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void copyWithAnOptimisticLock_stillConflictsWithWritersOfOtherColumns(boolean hasVersion) {
+        Order.Courier courier = new Order.Courier();
+        transactional(() -> entities.persist(courier));
+        new JdbcTemplate(pool).update("UPDATE line SET sku = 'mug', version = version + 1 WHERE sku = 'cup'");
+        new JdbcTemplate(pool).update("UPDATE courier SET tours = tours + 1");
+
+        ownWrites(hasVersion ? () -> order.line("cup").pieces++ : () -> courier.parcels++);
+
+        assertThat(catchThrowable(() -> storedAfterFlush("state"))).hasStackTraceContaining("OptimisticLock");
+    }
+
+    @Test
+    void lazyOneToOne_thatOwnWritesSetWithoutReading_isRefreshed() {
+        request.clear();
+        order = find();
+        assertThat(order.invoice).isNull();
+
+        ownWrites(() -> find().bill());
+
+        assertThat(order.invoice).isNotNull();
+    }
+
+    @Test
+    void abort_discardsChangesOfLazyProperties_inACopyThatWasChangedBefore() {
+        request.clear();
+        order = find();
+        order.state = "seen";
+
+        assertThat(catchThrowable(() -> ownWrites(() -> {
+                    order.views = 5;
+                    order.bill();
+                    throw new IllegalStateException("no paper");
+                })))
+                .hasStackTraceContaining("no paper");
+
+        assertThat(storedAfterFlush("views")).isEqualTo("0");
+        assertThat(storedAfterReceipt()).startsWith("seen sent");
+    }
+
+    @Test
+    void referenceThatIsNotLoaded_staysAttached() {
+        request.clear();
+        Order reference = request.getReference(Order.class, order.id);
+
+        ownWrites(this::pay);
+
+        assertThat(reference).hasToString("paid none [web] [cup0, tea0]");
+        assertThat(warnings.texts()).isEmpty();
     }
 
     @Test
     void changedCopy_staysAttached_ifSqlHidesItsRow() {
         ownWrites(() -> {
-            new JdbcTemplate(pool).update("UPDATE orders SET state = 'cancelled' WHERE id = ?", order.id);
+            updateOrder("state = 'cancelled'");
             order.state = "cancelled";
         });
 
@@ -418,6 +558,7 @@ class CallerEntitiesTest {
         request.clear();
         order = find();
         Hibernate.initialize(order.tags);
+        assertThat(order.invoice).isNull();
 
         ownWrites(() -> {
             find().state = "cancelled";

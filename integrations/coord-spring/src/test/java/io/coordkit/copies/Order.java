@@ -1,9 +1,11 @@
 package io.coordkit.copies;
 
 import jakarta.persistence.AttributeConverter;
+import jakarta.persistence.Basic;
 import jakarta.persistence.CascadeType;
 import jakarta.persistence.Convert;
 import jakarta.persistence.ElementCollection;
+import jakarta.persistence.Embeddable;
 import jakarta.persistence.Entity;
 import jakarta.persistence.FetchType;
 import jakarta.persistence.GeneratedValue;
@@ -12,12 +14,16 @@ import jakarta.persistence.ManyToOne;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.OneToOne;
 import jakarta.persistence.Version;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.annotations.JdbcTypeCode;
+import org.hibernate.annotations.OptimisticLockType;
+import org.hibernate.annotations.OptimisticLocking;
 import org.hibernate.annotations.SQLRestriction;
 import org.hibernate.type.SqlTypes;
 import org.jspecify.annotations.Nullable;
@@ -33,13 +39,24 @@ class Order {
     String state = "new";
     String receipt = "none";
 
+    Instant changed = Instant.EPOCH;
+    Parcel parcel = new Parcel();
+
+    /** Is lazy only with bytecode enhancement. */
+    @Basic(fetch = FetchType.LAZY)
+    int views;
+
+    @ManyToOne(fetch = FetchType.LAZY, cascade = CascadeType.PERSIST)
+    @Nullable
+    Courier courier;
+
     @ElementCollection
     Set<String> tags = new HashSet<>();
 
     @OneToMany(mappedBy = "order", cascade = CascadeType.ALL, orphanRemoval = true)
     List<Line> lines = new ArrayList<>();
 
-    @OneToOne(mappedBy = "order", cascade = CascadeType.ALL, orphanRemoval = true)
+    @OneToOne(mappedBy = "order", fetch = FetchType.LAZY, cascade = CascadeType.ALL, orphanRemoval = true)
     @Nullable
     Invoice invoice;
 
@@ -50,6 +67,25 @@ class Order {
     @JdbcTypeCode(SqlTypes.JSON)
     @Nullable
     JsonNote json;
+
+    @Embeddable
+    static class Parcel {
+        int grams;
+        String label = "none";
+    }
+
+    /** Has an optimistic lock without a version. */
+    @Entity(name = "courier")
+    @DynamicUpdate
+    @OptimisticLocking(type = OptimisticLockType.ALL)
+    static class Courier {
+        @Id
+        @GeneratedValue
+        Long id;
+
+        int tours;
+        int parcels;
+    }
 
     /** Has no {@code equals}, so Hibernate sees a change at every flush. */
     static class Note {

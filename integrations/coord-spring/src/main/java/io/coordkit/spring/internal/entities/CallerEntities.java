@@ -1,12 +1,11 @@
 package io.coordkit.spring.internal.entities;
 
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
+import java.util.Queue;
 import java.util.Set;
-import java.util.TreeSet;
-import java.util.function.Predicate;
-import org.hibernate.engine.spi.EntityKey;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -14,13 +13,14 @@ import org.slf4j.LoggerFactory;
 /**
  * The entities that a caller has loaded before its own writes, as a request with open-in-view has. Own writes use another
  * session. If they mark an order as paid, the caller's next flush would write the old state back. If they merge the
- * caller's copy, that flush would insert its new children again. So such copies are read again after a commit, and all
- * other changes stay for the caller to save. Without a commit, the own writes' changes to the copies are discarded.
+ * caller's copy, that flush would insert its new children again. So such copies are read again after a commit. An
+ * unsaved change stays for the caller to save, if the row still has the loaded value. Otherwise the row wins, because the
+ * change may only mirror an SQL update. Without a commit, the own writes' changes to the copies are discarded.
  *
  * <p>Needs Hibernate and {@code spring-orm}. Not thread-safe.
  *
- * <p>A copy that the caller had changed before is read again only if it was merged. A {@code Set} of embeddables without {@code equals}
- * always counts as changed.
+ * <p>A copy that the caller had changed before is read again only if it was merged. A {@code Set} of embeddables without
+ * {@code equals} always counts as changed. In a row that {@code @SQLRestriction} hides, only basic columns can win.
  */
 public final class CallerEntities {
     private static final Logger log = LoggerFactory.getLogger(CallerEntities.class);
@@ -58,7 +58,13 @@ public final class CallerEntities {
     private void rememberChanged() {
         undo.clear();
         if (!session.isTransactionInProgress()) {
-            keepChanged().forEach(this::remember);
+            for (EntityCopy copy : keepChanged()) {
+                try {
+                    undo.add(copy.remember());
+                } catch (RuntimeException e) { // of the application's getters and converters
+                    log.debug("The state of an entity of {} could not be copied", copy.typeName(), e);
+                }
+            }
         }
     }
 
@@ -68,14 +74,6 @@ public final class CallerEntities {
                 .toList();
         changed.forEach(copy -> kept.add(copy.entity));
         return changed;
-    }
-
-    private void remember(EntityCopy copy) {
-        try {
-            undo.add(copy.remember());
-        } catch (RuntimeException e) { // of the application's getters and converters
-            log.debug("The state of an entity of {} could not be copied", copy.typeName(), e);
-        }
     }
 
     /** Call this before the own writes run again. They would otherwise change the copies a second time. */
@@ -98,21 +96,14 @@ public final class CallerEntities {
     private void reload(boolean isCommitted, boolean mayRead) {
         boolean wasConnected =
                 session.getJdbcCoordinator().getLogicalConnection().isPhysicallyConnected();
-        Set<Object> pending = EntityCopy.identitySet();
+        Queue<EntityCopy> outdated = new ArrayDeque<>();
         try {
-            List<EntityCopy> outdated = findOutdated(isCommitted);
-            outdated.forEach(copy -> pending.add(copy.entity));
+            findOutdated(isCommitted, outdated);
             if (mayRead) {
                 if (!isCommitted) {
                     undo.forEach(Runnable::run);
-                } else if (!session.isTransactionInProgress()) {
-                    EntityCopy.allOf(session).stream()
-                            .filter(copy -> !kept.contains(copy.entity) && !pending.contains(copy.entity))
-                            .filter(EntityCopy::mirrorsRow)
-                            .forEach(outdated::add);
-                    outdated.forEach(copy -> pending.add(copy.entity));
                 }
-                refresh(outdated, pending, isCommitted, writes::includesCollectionsOf);
+                refresh(outdated, isCommitted, false);
                 session.afterOperation(true);
             }
             if (!wasConnected) { // the caller may now wait for confirms that need this connection
@@ -124,21 +115,14 @@ public final class CallerEntities {
                             + " transaction's outcome stands. Load them again before you change them",
                     e);
         }
-        if (!pending.isEmpty()) {
-            EntityCopy.allOf(session).stream()
-                    .filter(copy -> pending.contains(copy.entity))
-                    .forEach(EntityCopy::detach);
-        }
+        outdated.forEach(EntityCopy::detach);
     }
 
-    private List<EntityCopy> findOutdated(boolean isCommitted) {
+    private void findOutdated(boolean isCommitted, Queue<EntityCopy> outdated) {
         boolean isInTransaction = session.isTransactionInProgress();
         if (isInTransaction) { // that transaction commits all changes, and an abort rolls it back
             keepChanged();
         }
-        List<EntityCopy> outdated = new ArrayList<>();
-        Set<String> unrefreshed = new TreeSet<>();
-        Set<String> discarded = new TreeSet<>();
         for (EntityCopy copy : EntityCopy.allOf(session)) {
             boolean isWritten = writes.mayInclude(copy.key());
             if (isCommitted && writes.hasMerged(copy.entity) && (isWritten || copy.mayBeChanged())) {
@@ -146,52 +130,38 @@ public final class CallerEntities {
                 outdated.add(copy);
             } else if (kept.contains(copy.entity)) {
                 if (isWritten || !isInTransaction) {
-                    unrefreshed.add(copy.typeName());
+                    writes.warn(
+                            "The caller has entities of {} with unsaved changes, so they are not refreshed. Saving"
+                                    + " them can undo the local work. Save them before run, or in the local work",
+                            copy.typeName());
                 }
-            } else if (isWritten) {
+            } else if (isWritten || (!isInTransaction && copy.mayBeChanged())) {
                 outdated.add(copy);
-            } else if (!isInTransaction && copy.mayBeChanged()) {
-                if (!isCommitted) {
-                    discarded.add(copy.typeName());
-                }
-                if (!isCommitted || copy.refersToInserted(writes) || copy.mayOverwriteRow()) {
-                    outdated.add(copy);
+                if (!isCommitted && !isWritten) {
+                    writes.warn(
+                            "Local work has changed the caller's entities of {}, but is not known to have committed."
+                                    + " These changes are discarded. To commit them, save the entities in the local work",
+                            copy.typeName());
                 }
             }
-        }
-        warn(
-                unrefreshed,
-                "The caller of own writes has entities of {} with unsaved changes, so they are not refreshed. Saving"
-                        + " them can undo the own writes. Save them before run, or in the own writes");
-        warn(
-                discarded,
-                "Own writes have changed the caller's entities of {}, but are not known to have committed. These"
-                        + " changes are discarded. To commit them with the decision, save the entities in the own writes");
-        return outdated;
-    }
-
-    private void warn(Set<String> types, String text) {
-        if (!types.isEmpty() && writes.warnings().tryPass(types + text)) {
-            log.warn(text, types);
         }
     }
 
     /** Also refreshes the entities that refer to a deleted one, because their cascade would try to insert it again. */
-    private void refresh(
-            List<EntityCopy> outdated, Set<Object> pending, boolean isCommitted, Predicate<EntityKey> withCollections) {
+    private void refresh(Queue<EntityCopy> outdated, boolean isCommitted, boolean withCollections) {
         Set<Object> deleted = EntityCopy.identitySet();
-        for (EntityCopy copy : outdated) {
-            if (!copy.refresh(writes, isCommitted, withCollections.test(copy.key()))) {
+        while (!outdated.isEmpty()) {
+            EntityCopy copy = outdated.element(); // stays in the queue if this fails
+            if (!copy.refresh(writes, isCommitted, withCollections || writes.includesCollectionsOf(copy.key()))) {
                 deleted.add(copy.entity);
             }
-            pending.remove(copy.entity);
+            outdated.remove();
         }
         if (!deleted.isEmpty()) {
-            List<EntityCopy> referring = EntityCopy.allOf(session).stream()
+            EntityCopy.allOf(session).stream()
                     .filter(copy -> !kept.contains(copy.entity) && copy.refersTo(deleted::contains))
-                    .toList();
-            referring.forEach(copy -> pending.add(copy.entity));
-            refresh(referring, pending, isCommitted, any -> true);
+                    .forEach(outdated::add);
+            refresh(outdated, isCommitted, true);
         }
     }
 }

@@ -10,7 +10,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
@@ -20,12 +19,13 @@ import org.hibernate.engine.spi.CollectionKey;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.EntityKey;
 import org.hibernate.engine.spi.PersistenceContext;
+import org.hibernate.engine.spi.SelfDirtinessTracker;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.engine.spi.Status;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
-import org.hibernate.type.BasicType;
 import org.hibernate.type.CollectionType;
+import org.hibernate.type.OneToOneType;
 import org.hibernate.type.Type;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,13 +50,14 @@ final class EntityCopy {
         this.type = entry.getPersister();
     }
 
-    /** Leaves out the entities that the session has yet to insert or delete. */
+    /** Leaves out the entities that the session has yet to load, insert or delete. */
     static List<EntityCopy> allOf(SessionImplementor session) {
         PersistenceContext context = session.getPersistenceContextInternal();
         IdentityHashMap<Object, EntityCopy> copies = new IdentityHashMap<>();
         for (Map.Entry<Object, EntityEntry> each : context.reentrantSafeEntityEntries()) {
             EntityEntry entry = each.getValue();
             if (entry.isExistsInDatabase()
+                    && Hibernate.isInitialized(each.getKey())
                     && (entry.getStatus() == Status.MANAGED || entry.getStatus() == Status.READ_ONLY)) {
                 copies.put(each.getKey(), new EntityCopy(session, each.getKey(), entry));
             }
@@ -87,21 +88,16 @@ final class EntityCopy {
     /** Whether the entity or one of its collections differs from what the session has loaded, or cannot be compared. */
     boolean mayBeChanged() {
         try {
-            return isChanged();
+            return PropertyChanges.unsaved(session, entity, entry).findAny().isPresent()
+                    || collections.entrySet().stream().anyMatch(each -> isChanged(each.getKey(), each.getValue()));
         } catch (RuntimeException e) { // of the application's getters and converters
             log.debug("An entity of {} could not be compared with its loaded state", typeName(), e);
             return true;
         }
     }
 
-    private boolean isChanged() {
-        return PropertyChanges.exist(session, entity, entry)
-                || collections.entrySet().stream()
-                        .anyMatch(
-                                each -> isChanged(each.getKey(), each.getValue().getLoadedPersister()));
-    }
-
-    private static boolean isChanged(PersistentCollection<?> collection, CollectionPersister role) {
+    private static boolean isChanged(PersistentCollection<?> collection, CollectionEntry known) {
+        CollectionPersister role = known.getLoadedPersister();
         return collection.isDirty()
                 || (collection.wasInitialized() && role.isMutable() && !collection.equalsSnapshot(role));
     }
@@ -133,48 +129,13 @@ final class EntityCopy {
         return value instanceof Collection<?> collection ? collection.stream() : Stream.ofNullable(value);
     }
 
-    /** Whether the entity refers to a new one that the own writes have stored. A cascade would insert that again. */
-    boolean refersToInserted(EntityWrites writes) {
-        return refersTo(other -> isInserted(other, writes));
-    }
-
-    /**
-     * Whether a flush would silently write old values over those that SQL has stored. A reload would hide the conflicts
-     * of an optimistic lock, and lose a changed one-to-one. So such entities do not count.
-     */
-    boolean mayOverwriteRow() {
-        return !type.isVersioned()
-                && !type.optimisticLockStyle().isAllOrDirty()
-                && PropertyChanges.changedOneToOnes(entity, entry).findAny().isEmpty();
-    }
-
-    /**
-     * Whether the row already has one of the entity's unsaved values. The own writes have then updated the row with SQL,
-     * and a new version in it is no conflict. Reads the row only if there are such values.
-     */
-    boolean mirrorsRow() {
-        if (!mayBeChanged()) {
-            return false;
-        }
-        Type[] types = type.getPropertyTypes();
-        Object[] values = type.getValues(entity);
-        int[] changed =
-                changedIn(values).filter(i -> types[i] instanceof BasicType).toArray();
-        Object[] row = changed.length == 0 ? null : type.getDatabaseSnapshot(entry.getId(), session);
-        return row != null && IntStream.of(changed).anyMatch(i -> types[i].isEqual(values[i], row[i]));
-    }
-
-    private boolean isInserted(Object other, EntityWrites writes) {
-        return (writes.hasInserted(other) || writes.hasMerged(other)) && context.getEntry(other) == null;
-    }
-
     /** Returns an action that undoes all later changes, apart from those inside the elements of collections. */
     Runnable remember() {
         List<Runnable> undo = new ArrayList<>(EntityStates.remember(session, entity, type));
         collections.forEach((collection, known) -> {
             if (!collection.wasInitialized() && !collection.isDirty()) {
                 undo.add(() -> {
-                    if (isChanged(collection, known.getLoadedPersister())) {
+                    if (isChanged(collection, known)) {
                         detachCollection(collection, known);
                         renew(known);
                     }
@@ -189,93 +150,99 @@ final class EntityCopy {
      * to other entities, and fail on new or deleted ones. Collections stay if they can, because the caller may have them
      * in variables.
      *
-     * @param isCommitted true to keep the changes that the writes have neither stored nor overwritten
+     * @param isCommitted true to keep the changes of those properties whose columns still have the loaded values
      * @param withCollections whether all loaded collections are out of date
-     * @return false if the row is gone. The entity is detached then
+     * @return false if the row is gone. The entity is detached then. After an exception, call {@link #detach}
      */
     boolean refresh(EntityWrites writes, boolean isCommitted, boolean withCollections) {
         Object proxy = context.getProxy(key());
         Object[] values = type.getValues(entity);
+        int[] changed =
+                isCommitted ? PropertyChanges.unsaved(session, entity, entry).toArray() : new int[0];
         boolean keepsCollections = isCommitted && !withCollections && !writes.hasMerged(entity);
-        boolean isOnlyChanged = keepsCollections && !writes.mayInclude(key()) && mayOverwriteRow();
-        // The rows of an inverse collection are those of its elements.
-        BiPredicate<@Nullable Object, Boolean> isUnsaved = (collection, isInverse) ->
-                keepsCollections && !(isInverse && holds(collection, other -> isInserted(other, writes)));
+        boolean isOnlyChanged = keepsCollections && !writes.mayInclude(key());
+        Predicate<Object> isInserted = other -> writes.mayHaveInserted(other) && context.getEntry(other) == null;
+        // The rows of an inverse association are those of its elements.
+        BiPredicate<@Nullable Object, Boolean> isUnsaved =
+                (collection, isInverse) -> keepsCollections && !(isInverse && holds(collection, isInserted));
         IdentityHashMap<PersistentCollection<?>, CollectionEntry> outdated = new IdentityHashMap<>();
         collections.forEach((collection, known) -> {
-            CollectionPersister role = known.getLoadedPersister();
-            if (isChanged(collection, role)
-                    ? !isUnsaved.test(collection, role.isInverse())
+            if (isChanged(collection, known)
+                    ? !isUnsaved.test(collection, known.getLoadedPersister().isInverse())
                     : collection.wasInitialized() && (withCollections || writes.hasCleared())) {
                 outdated.put(collection, known);
             }
         });
-        outdated.forEach((collection, known) -> {
-            detachCollection(collection, known);
-            collections.remove(collection);
-        });
-        Object[] lastState = isOnlyChanged ? entry.getLoadedState() : writes.lastState(key());
-        if (!readRow(isCommitted ? lastState : null, outdated.values())) {
-            return false;
+        outdated.forEach(this::detachCollection);
+        detachRow();
+        forgetLazyProperties();
+        if (type.load(entry.getId(), entity, LockMode.NONE, session) == null) { // deleted, or hidden by a restriction
+            Object[] written = isOnlyChanged ? entry.getLoadedState() : writes.lastState(key());
+            if (written == null || !isCommitted) {
+                detach();
+                return false;
+            }
+            attach(written, outdated.values());
         }
         if (proxy != null) {
             context.addProxy(key(), proxy);
         }
-        context.getEntry(entity).setLockMode(entry.getLockMode());
-        session.setReadOnly(entity, entry.isReadOnly());
         outdated.forEach((collection, known) -> {
             if (collection.wasInitialized()) {
                 Hibernate.initialize(context.getCollection(keyOf(known)));
             }
         });
-        if (isCommitted) {
-            (isOnlyChanged ? changedIn(values) : changedOnlyIn(values))
-                    .filter(i -> !type.getPropertyTypes()[i].isCollectionType() || isUnsaved.test(values[i], true))
-                    .forEach(i -> EntityStates.change(entity, type, i, values[i]));
+        boolean isRowWritten = !isOnlyChanged || !outdated.isEmpty();
+        for (int i : changed) {
+            Type property = type.getPropertyTypes()[i];
+            if (!(property.isCollectionType() || property instanceof OneToOneType) || isUnsaved.test(values[i], true)) {
+                isRowWritten |= !reapply(i, values[i], writes);
+            }
         }
+        if (!isRowWritten) {
+            keepOptimisticLock();
+        }
+        context.getEntry(entity).setLockMode(entry.getLockMode());
+        session.setReadOnly(entity, entry.isReadOnly());
         return true;
     }
 
-    /** Returns the indexes of the properties that were changed in these earlier values, but not in the row. */
-    private IntStream changedOnlyIn(Object[] values) {
-        List<Integer> written = changedIn(type.getValues(entity)).boxed().toList();
-        return changedIn(values).filter(i -> !written.contains(i));
+    /** Changes a property of the reloaded entity again. Returns false if the row wins, at least in one column. */
+    private boolean reapply(int index, Object changed, EntityWrites writes) {
+        Type property = type.getPropertyTypes()[index];
+        String name = type.getPropertyNames()[index];
+        Object row = type.getValues(entity)[index];
+        row = EntityStates.isUnfetched(row) ? EntityStates.fetch(entity, type, index) : row;
+        List<Object> lost = new ArrayList<>();
+        Object value = PropertyChanges.reconcile(session, property, entry.getLoadedState()[index], changed, row, lost);
+        type.setValue(entity, index, value);
+        if (entity instanceof SelfDirtinessTracker tracker && PropertyChanges.differ(session, property, row, value)) {
+            tracker.$$_hibernate_trackChange(name); // with bytecode enhancement, a flush stores only these
+        }
+        if (!lost.isEmpty() && !writes.hasMerged(entity)) {
+            writes.warn(
+                    "Local work has changed {} in the caller's entity, but the row has changed too. The entity takes"
+                            + " the row's value. To avoid that, load and change the entity in the local work",
+                    typeName() + "." + name);
+        }
+        return lost.isEmpty();
     }
 
-    /** Compares with the state that was loaded before the refresh. */
-    private IntStream changedIn(Object[] values) {
-        Object[] loaded = entry.getLoadedState();
-        return loaded == null ? IntStream.empty() : PropertyChanges.between(session, entity, type, loaded, values);
-    }
-
-    /** @param written the state of a row that certainly exists, although {@code @SQLRestriction} may now hide it */
-    private boolean readRow(Object @Nullable [] written, Collection<CollectionEntry> detached) {
-        boolean isRead = false;
-        try {
-            detachRow();
-            forgetLazyProperties();
-            if (type.load(entry.getId(), entity, LockMode.NONE, session) == null) {
-                if (written == null) {
-                    return false;
-                }
-                attach(written, detached);
-            }
-            isRead = true;
-            return true;
-        } finally {
-            if (!isRead) { // a flush would delete the rows of a collection without an owner
-                collections.forEach(this::detachCollection);
-            }
+    /** Lets the next flush still fail if another writer has updated the row. */
+    private void keepOptimisticLock() {
+        if (type.isVersioned()) {
+            context.getEntry(entity).forceLocked(entity, entry.getVersion());
+        } else if (type.optimisticLockStyle().isAll()) {
+            Arrays.setAll(context.getEntry(entity).getLoadedState(), i -> entry.getLoadedState()[i]);
         }
     }
 
     private void attach(Object[] written, Collection<CollectionEntry> detached) {
-        Object[] loaded = new Object[written.length];
-        Object version = type.isVersioned() ? written[type.getVersionProperty()] : null;
+        EntityStates.adopt(session, entity, entry, written);
+        Object[] loaded = EntityStates.snapshot(session, type, type.getValues(entity));
+        Object version = type.getVersion(entity);
         context.addEntity(entity, Status.MANAGED, loaded, key(), version, LockMode.NONE, true, type, false);
-        EntityStates.adopt(session, entity, type, written);
         detached.forEach(this::renew);
-        System.arraycopy(EntityStates.snapshot(session, type, type.getValues(entity)), 0, loaded, 0, loaded.length);
     }
 
     /** Replaces a detached collection by one that is not loaded yet. */
@@ -302,9 +269,15 @@ final class EntityCopy {
         }
     }
 
-    /** Does not cascade either. */
+    /** Does not cascade either. A flush would delete the rows of a collection without an owner, so those go too. */
     void detach() {
-        collections.forEach(this::detachCollection);
+        context.forEachCollectionEntry(
+                (collection, known) -> {
+                    if (collection.getOwner() == entity && known.getLoadedPersister() != null) {
+                        detachCollection(collection, known);
+                    }
+                },
+                true);
         detachRow();
     }
 

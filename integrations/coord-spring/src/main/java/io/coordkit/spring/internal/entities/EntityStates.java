@@ -9,9 +9,10 @@ import java.util.Map;
 import java.util.stream.IntStream;
 import org.hibernate.Hibernate;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
-import org.hibernate.engine.spi.SelfDirtinessTracker;
+import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.BasicType;
 import org.hibernate.type.CompositeType;
 import org.hibernate.type.Type;
 
@@ -27,34 +28,40 @@ final class EntityStates {
                 .toArray();
     }
 
-    /** Gives an entity the state that another session has written, apart from collections. */
-    static void adopt(SessionImplementor session, Object entity, EntityPersister persister, Object[] written) {
+    /**
+     * Gives an entity the state of a row that {@code @SQLRestriction} hides, apart from collections. Hibernate can read
+     * only the basic columns of such a row. The others come from the state that another session has written.
+     */
+    static void adopt(SessionImplementor session, Object entity, EntityEntry entry, Object[] written) {
+        EntityPersister persister = entry.getPersister();
         Type[] types = persister.getPropertyTypes();
+        Object[] row = persister.getDatabaseSnapshot(entry.getId(), session);
         Object[] state = snapshot(session, persister, written);
         for (int i = 0; i < state.length; i++) {
-            if (!isUnfetched(state[i]) && !hasCollection(types[i])) {
-                boolean isReference = types[i].isEntityType() && state[i] != null;
-                persister.setValue(entity, i, isReference ? session.getReference(state[i]) : state[i]);
+            Object value =
+                    isUnfetched(state[i]) && entry.getLoadedState() != null ? entry.getLoadedState()[i] : state[i];
+            if (row != null && types[i] instanceof BasicType) {
+                persister.setValue(entity, i, row[i]);
+            } else if (!isUnfetched(value) && !hasCollection(types[i])) {
+                boolean isReference = types[i].isEntityType() && value != null;
+                persister.setValue(entity, i, isReference ? session.getReference(value) : value);
             }
         }
     }
 
-    /** Sets a property so that a flush stores it, also if bytecode enhancement tracks the entity's changes. */
-    static void change(Object entity, EntityPersister persister, int index, Object value) {
-        persister.setValue(entity, index, value);
-        if (entity instanceof SelfDirtinessTracker tracker) {
-            tracker.$$_hibernate_trackChange(persister.getPropertyNames()[index]);
-        }
+    /** Reads a lazy property of an enhanced entity from the row, also if it has a value already. */
+    static Object fetch(Object entity, EntityPersister persister, int index) {
+        var interceptor = persister.getBytecodeEnhancementMetadata().extractInterceptor(entity);
+        interceptor.getInitializedLazyAttributeNames().remove(persister.getPropertyNames()[index]);
+        return interceptor.readObject(entity, persister.getPropertyNames()[index], null);
     }
 
     /** Returns actions that restore the entity's properties, and the elements of its loaded collections. */
     static List<Runnable> remember(SessionImplementor session, Object entity, EntityPersister type) {
         Object[] before = snapshot(session, type, type.getValues(entity));
         List<Runnable> undo = new ArrayList<>();
-        undo.add(() -> IntStream.concat(
-                        PropertyChanges.between(session, entity, type, before, type.getValues(entity)),
-                        IntStream.range(0, before.length).filter(i -> type.getPropertyTypes()[i].isAssociationType()))
-                .forEach(i -> type.setValue(entity, i, before[i])));
+        undo.add(() -> PropertyChanges.between(session, type, before, type.getValues(entity))
+                .forEach(i -> type.setValue(entity, i, isUnfetched(before[i]) ? fetch(entity, type, i) : before[i])));
         Arrays.stream(before).filter(Hibernate::isInitialized).forEach(value -> {
             if (value instanceof Collection<?> collection) {
                 undo.add(rememberElements(collection));
@@ -92,7 +99,7 @@ final class EntityStates {
     }
 
     @SuppressWarnings("ReferenceEquality") // equals would load a proxy
-    private static boolean isUnfetched(Object value) {
+    static boolean isUnfetched(Object value) {
         return value == LazyPropertyInitializer.UNFETCHED_PROPERTY;
     }
 }

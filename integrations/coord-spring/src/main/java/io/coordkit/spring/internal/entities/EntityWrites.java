@@ -9,6 +9,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import org.hibernate.Hibernate;
+import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.EntityKey;
 import org.hibernate.engine.spi.SessionFactoryImplementor;
@@ -24,7 +25,9 @@ import org.hibernate.event.spi.RefreshContext;
 import org.hibernate.event.spi.RefreshEvent;
 import org.hibernate.event.spi.RefreshEventListener;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.OneToOneType;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 
 /**
  * Records which entities the current thread writes or merges, in any session of one factory. Hibernate does not know the rows of
@@ -70,8 +73,8 @@ final class EntityWrites implements AutoCloseable {
         return merged.contains(entity);
     }
 
-    boolean hasInserted(Object entity) {
-        return inserted.contains(entity);
+    boolean mayHaveInserted(Object entity) {
+        return inserted.contains(entity) || hasMerged(entity);
     }
 
     /** The property values of the last update; null if there was none, or if the entity was deleted afterwards. */
@@ -79,9 +82,11 @@ final class EntityWrites implements AutoCloseable {
         return lastStates.get(key);
     }
 
-    /** Limits the warnings about this factory's entities. */
-    Throttle.PerKey warnings() {
-        return listener.warnings;
+    /** Logs a warning, at most once a minute for each subject in this factory. */
+    void warn(String text, String subject) {
+        if (listener.warnings.tryPass(subject + text)) {
+            LoggerFactory.getLogger(CallerEntities.class).warn(text, subject);
+        }
     }
 
     /** Ends the recording. */
@@ -122,7 +127,7 @@ final class EntityWrites implements AutoCloseable {
             registry.appendListeners(EventType.PRE_COLLECTION_UPDATE, this::addOwner);
             registry.appendListeners(EventType.PRE_COLLECTION_REMOVE, this::addOwner);
             registry.appendListeners(EventType.PRE_COLLECTION_RECREATE, this::addOwner);
-            registry.appendListeners(EventType.FLUSH_ENTITY, this::addIfOneToOneHasChanged);
+            registry.appendListeners(EventType.FLUSH_ENTITY, this::addChangedInverses);
             // Spring also clears a session after its rollback.
             registry.appendListeners(EventType.CLEAR, event -> {
                 if (event.getSession().isTransactionInProgress()) {
@@ -142,15 +147,21 @@ final class EntityWrites implements AutoCloseable {
             return false;
         }
 
-        /** Such a change writes only the other entity's row. */
-        private void addIfOneToOneHasChanged(FlushEntityEvent event) {
+        /**
+         * These changes write only other entities' rows, and have no event: a new one-to-one, and with bytecode
+         * enhancement an addition to a collection that is not loaded.
+         */
+        @SuppressWarnings("ReferenceEquality") // equals would load a proxy
+        private void addChangedInverses(FlushEntityEvent event) {
             EntityEntry entry = event.getEntityEntry();
-            if (current.get() != null
-                    && entry.isExistsInDatabase()
-                    && PropertyChanges.changedOneToOnes(event.getEntity(), entry)
-                            .findAny()
-                            .isPresent()) {
-                record(writes -> writes.keys.add(entry.getEntityKey()));
+            Object[] loaded = entry.getLoadedState();
+            Object[] values = event.getPropertyValues();
+            for (int i = 0; current.get() != null && loaded != null && i < loaded.length; i++) {
+                if (entry.getPersister().getPropertyTypes()[i] instanceof OneToOneType && loaded[i] != values[i]) {
+                    record(writes -> writes.keys.add(entry.getEntityKey()));
+                } else if (values[i] instanceof PersistentCollection<?> lazy && lazy.hasQueuedOperations()) {
+                    add(event.getSession(), event.getEntity());
+                }
             }
         }
 

@@ -1,59 +1,96 @@
 package io.coordkit.spring.internal.entities;
 
+import java.time.Duration;
+import java.time.temporal.ChronoUnit;
+import java.time.temporal.Temporal;
+import java.util.List;
 import java.util.Objects;
+import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
-import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.BasicType;
+import org.hibernate.type.ComponentType;
 import org.hibernate.type.OneToOneType;
 import org.hibernate.type.Type;
 import org.hibernate.type.descriptor.java.spi.FormatMapperBasedJavaType;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Tells whether a flush would store a change of an entity's properties. Hibernate's own check is not enough. It reports
- * every value whose class lacks {@code equals}, and misses a one-to-one that has its column in the other table. Stateless.
+ * Compares the states of an entity. Hibernate's own check is not enough. It reports every value whose class lacks
+ * {@code equals}, misses a one-to-one that has its column in the other table, and can fail on a new entity. Stateless.
  */
 final class PropertyChanges {
     private PropertyChanges() {}
 
-    static boolean exist(SessionImplementor session, Object entity, EntityEntry entry) {
+    /** Returns the indexes of the properties whose changes a flush would store. */
+    static IntStream unsaved(SessionImplementor session, Object entity, EntityEntry entry) {
         Object[] loaded = entry.getLoadedState();
         if (loaded == null) { // the entity is read-only
-            return false;
+            return IntStream.empty();
         }
         EntityPersister persister = entry.getPersister();
         Object[] current = persister.getValues(entity);
-        if (between(session, entity, persister, loaded, current).findAny().isPresent()) {
-            return true;
-        }
         // A flush does not update the loaded state of a one-to-one. So only the session knows what is still unsaved.
-        return changedOneToOnes(entity, entry)
-                .anyMatch(i -> current[i] != null
-                        ? !session.contains(current[i])
-                        : persister.getPropertyCascadeStyles()[i].hasOrphanDelete() && session.contains(loaded[i]));
+        IntPredicate isUnsaved = i -> current[i] != null
+                ? !session.contains(current[i])
+                : persister.getPropertyCascadeStyles()[i].hasOrphanDelete()
+                        && (EntityStates.isUnfetched(loaded[i]) || session.contains(loaded[i]));
+        return between(session, persister, loaded, current)
+                .filter(i -> !(persister.getPropertyTypes()[i] instanceof OneToOneType) || isUnsaved.test(i));
     }
 
-    /** Returns the indexes of the properties that an update from one state to the other would store. */
-    static IntStream between(
-            SessionImplementor session, Object entity, EntityPersister persister, Object[] before, Object[] after) {
+    /** Returns the indexes of the updatable properties and of the associations that differ in two states. */
+    static IntStream between(SessionImplementor session, EntityPersister persister, Object[] before, Object[] after) {
         Type[] types = persister.getPropertyTypes();
-        int[] dirty = persister.findDirty(after, before, entity, session);
-        return IntStream.of(dirty == null ? new int[0] : dirty)
-                .filter(i -> !(types[i] instanceof BasicType<?> basic && areStoredAlike(basic, before[i], after[i])));
+        return IntStream.range(0, types.length)
+                .filter(i -> persister.getPropertyCheckability()[i] || types[i].isAssociationType())
+                .filter(i -> differ(session, types[i], before[i], after[i]));
     }
 
-    /** Returns the indexes of the one-to-ones without a column that no longer have their loaded object. */
-    @SuppressWarnings("ReferenceEquality") // equals would load a proxy
-    static IntStream changedOneToOnes(Object entity, EntityEntry entry) {
-        Object[] loaded = entry.getLoadedState();
-        EntityPersister persister = entry.getPersister();
-        return IntStream.range(0, loaded == null ? 0 : loaded.length)
-                .filter(i -> persister.getPropertyTypes()[i] instanceof OneToOneType
-                        && loaded[i] != LazyPropertyInitializer.UNFETCHED_PROPERTY
-                        && loaded[i] != persister.getValue(entity, i));
+    /**
+     * Returns the changed value if the row still has the loaded one. Otherwise adds it to {@code lost}, and returns
+     * the row's. Each field of an embedded value is decided separately.
+     */
+    static Object reconcile(
+            SessionImplementor session, Type type, Object loaded, Object changed, Object row, List<Object> lost) {
+        if (EntityStates.isUnfetched(loaded) || !differ(session, type, loaded, row) || isRounded(loaded, row)) {
+            return changed;
+        }
+        if (type instanceof ComponentType parts
+                && changed != null
+                && changed.getClass().isInstance(row)) {
+            Object[] fields = parts.getPropertyValues(row);
+            for (int i = 0; i < fields.length; i++) {
+                Object before = parts.getPropertyValue(loaded, i);
+                Object after = parts.getPropertyValue(changed, i);
+                if (differ(session, parts.getSubtypes()[i], before, after)) {
+                    fields[i] = reconcile(session, parts.getSubtypes()[i], before, after, fields[i], lost);
+                }
+            }
+            return parts.replacePropertyValues(type.deepCopy(row, session.getFactory()), fields, session);
+        }
+        lost.add(changed);
+        return row;
+    }
+
+    /** A session that has stored a time keeps its nanoseconds in the loaded state. The column has microseconds. */
+    private static boolean isRounded(Object loaded, Object row) {
+        return loaded instanceof Temporal exact
+                && row instanceof Temporal stored
+                && exact.isSupported(ChronoUnit.NANOS)
+                && Duration.between(exact, stored).abs().compareTo(ChronoUnit.MICROS.getDuration()) < 0;
+    }
+
+    static boolean differ(SessionImplementor session, Type type, Object before, Object after) {
+        if (EntityStates.isUnfetched(before) || EntityStates.isUnfetched(after)) {
+            return !EntityStates.isUnfetched(after);
+        }
+        return type.isEntityType()
+                ? !type.isEqual(before, after, session.getFactory())
+                : type.isDirty(before, after, session)
+                        && !(type instanceof BasicType<?> basic && areStoredAlike(basic, before, after));
     }
 
     private static <T> boolean areStoredAlike(BasicType<T> type, @Nullable Object one, @Nullable Object other) {
