@@ -80,7 +80,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
 
     private final AtomicInteger serial = new AtomicInteger();
     private final @Nullable OnePhaseCommit onePhase;
-    private final boolean lastResource;
+    private final CommitPlanner planner;
     private final EarlierRuns earlierRuns = new EarlierRuns(this::outcome);
     private final List<InDoubtScan> scans;
 
@@ -94,7 +94,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
         super(coordinator);
         this.databases = databases;
         this.onePhase = onePhase;
-        this.lastResource = lastResource;
+        this.planner = new CommitPlanner(coordinator, onePhase, lastResource);
         this.scans = scans;
         this.scheduler = scheduler;
         this.purges = Purge.loop(
@@ -111,8 +111,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
 
     @Override
     public TwoPhaseCall begin(String gid) {
-        return new TwoPhaseRun(
-                gid, engine(), databases, onePhase, lastResource, earlierRuns, scheduler, current, serial);
+        return new TwoPhaseRun(gid, planner, databases, earlierRuns, scheduler, current, serial);
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.coordkit.txn.twophase;
 
+import static java.util.Objects.requireNonNull;
+
 import io.coordkit.time.Scheduler;
 import io.coordkit.time.Scheduler.Scheduled;
 import io.coordkit.txn.LocalWork;
@@ -8,7 +10,9 @@ import io.coordkit.txn.TwoPhase.TwoPhaseBody;
 import io.coordkit.txn.TwoPhase.TwoPhaseCall;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnStatus;
+import io.coordkit.txn.coordinator.internal.BegunRun;
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
+import io.coordkit.txn.coordinator.internal.DecisionWriter;
 import io.coordkit.txn.coordinator.internal.PrepareOrder;
 import io.coordkit.txn.coordinator.internal.TxnStart;
 import io.coordkit.txn.coordinator.internal.TxnTerms;
@@ -17,11 +21,9 @@ import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnNames;
 import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.time.Duration;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -38,8 +40,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
     private final String gid;
     private final CoordinatorEngine coordinator;
     private final Map<String, OpenDatabase> databases;
-    private final @Nullable OnePhaseCommit onePhase;
-    private final boolean lastResource;
+    private final CommitPlanner planner;
     private final EarlierRuns earlierRuns;
     private final Scheduler scheduler;
     private final ThreadLocal<XaTransaction> current;
@@ -47,26 +48,21 @@ final class TwoPhaseRun implements TwoPhaseCall {
     private TxnTerms terms = TxnTerms.DEFAULTS.withOrder(new PrepareOrder(this::isEnlisted, false));
 
     /**
-     * @param onePhase commits transactions that use only one database; null to commit them in two phases as well
-     * @param lastResource whether a branch in the log's database may commit together with the decision
      * @param current the transaction whose body runs on this thread
      * @param serial counts the branches of the coordinator
      */
     TwoPhaseRun(
             String gid,
-            CoordinatorEngine coordinator,
+            CommitPlanner planner,
             Map<String, OpenDatabase> databases,
-            @Nullable OnePhaseCommit onePhase,
-            boolean lastResource,
             EarlierRuns earlierRuns,
             Scheduler scheduler,
             ThreadLocal<XaTransaction> current,
             AtomicInteger serial) {
         this.gid = TxnNames.gid(gid);
-        this.coordinator = coordinator;
+        this.coordinator = planner.coordinator();
         this.databases = databases;
-        this.onePhase = onePhase;
-        this.lastResource = lastResource;
+        this.planner = planner;
         this.earlierRuns = earlierRuns;
         this.scheduler = scheduler;
         this.current = current;
@@ -118,13 +114,12 @@ final class TwoPhaseRun implements TwoPhaseCall {
                     + " it runs inside the body of transaction '" + outer.gid()
                     + "'. Run it after that transaction, or do the work in that body");
         }
-        return begin(body, coordinator.with(work));
+        return begin(body, coordinator.writerWith(work));
     }
 
     /** @param withWork null for a transaction without local work */
-    private <T> Outcome<T> begin(TwoPhaseBody<T> body, CoordinatorEngine.@Nullable Runner<T> withWork)
+    private <T> Outcome<T> begin(TwoPhaseBody<T> body, @Nullable DecisionWriter<T> withWork)
             throws InterruptedException {
-        OnePhaseCommit committing = withWork == null ? onePhase : null;
         TxnStart start = coordinator.start(terms);
         coordinator.warnIfInsideStep(gid);
         earlierRuns.runsAgain(gid);
@@ -132,64 +127,43 @@ final class TwoPhaseRun implements TwoPhaseCall {
         Supplier<Duration> timeLeft = () -> Duration.ofNanos(Math.max(0, deadline - scheduler.nanoTime()));
         XaTransaction tx = new XaTransaction(gid, coordinator, databases, start, timeLeft, serial);
         Scheduled end = scheduler.schedule(terms.timeout(), tx::expire);
-        boolean handedOver = false;
         try {
             T value;
             try {
                 value = inside(body, tx);
             } catch (RuntimeException failure) {
-                if (tx.isOverdue()) {
-                    earlierRuns.timedOut(gid);
-                }
-                tx.rollback();
                 end.cancel();
-                return earlierOutcome(tx, timeLeft.get(), failure);
+                return earlierOutcome(tx, failure);
             }
-            Optional<XaTransaction.OnlyBranch> only = committing == null ? Optional.empty() : tx.onlyBranch();
-            if (committing != null
-                    && only.isPresent()
-                    && coordinator.outcome(gid).isEmpty()) {
-                OpenDatabase database = only.get().database();
-                CompletionStage<TxnStatus> decision = database.work(
-                        () -> committing.commit(database, only.get().branch(), coordinator));
-                handedOver = true;
-                Outcome<T> outcome = coordinator.alone(gid, start, value, decision);
-                if (!decision.toCompletableFuture().isDone()) {
-                    tx.expire(); // the timeout has passed, but its timer may be late
-                }
-                return outcome;
-            }
-            if (onePhase != null && tx.hasOnePhaseOutcome(onePhase)) {
-                tx.rollback(); // otherwise the next line could wait for this transaction's own locks
-                return repeated(tx, onePhase.resolve(gid, "resolved by another run of it", coordinator), value);
-            }
-            coordinator.requireReady(); // the log may have become unavailable while the body ran
-            List<TxnBranch> branches = tx.end();
-            CoordinatorEngine.Runner<T> runner = withWork == null ? runnerFor(tx, branches) : withWork;
-            handedOver = true;
-            return runner.run(gid, start, branches, value);
-        } catch (IllegalStateException | IllegalArgumentException e) {
-            // No transactions are accepted any more, or this one is too large. Prepared branches stay prepared.
-            handedOver = false;
-            throw e;
+            return handOver(tx, withWork).decide(value);
         } finally {
-            if (!handedOver) {
-                tx.rollback();
-            }
             if (!tx.awaitsXaEnd()) {
                 end.cancel();
             }
         }
     }
 
-    private <T> CoordinatorEngine.Runner<T> runnerFor(XaTransaction tx, List<TxnBranch> branches) {
-        return lastResource ? tx.<T>lastResource(branches).orElse(coordinator::run) : coordinator::run;
+    /** Begins the commit plan. If no plan begins, rolls the branches back. */
+    private <T> BegunRun<T> handOver(XaTransaction tx, @Nullable DecisionWriter<T> withWork) {
+        try {
+            Optional<CommitPlan<T>> plan = planner.choose(tx, withWork);
+            if (plan.isPresent()) {
+                return plan.get().begin(tx, coordinator);
+            }
+        } catch (Throwable notBegun) {
+            tx.rollback();
+            throw notBegun;
+        }
+        tx.rollback(); // otherwise the next line could wait for this transaction's own locks
+        TxnStatus earlier =
+                requireNonNull(planner.onePhase()).resolve(gid, "resolved by another run of it", coordinator);
+        return value -> repeated(tx, earlier, value);
     }
 
     /** Returns the outcome of an earlier run with this gid. If none is known, throws the failure of this run's body. */
     @SuppressWarnings("NullAway") // the body has returned no value, see Outcome.Committed
-    private <T> Outcome<T> earlierOutcome(XaTransaction tx, Duration left, RuntimeException failure) {
-        TxnStatus earlier = earlierRuns.find(gid, left).orElseThrow(() -> failure);
+    private <T> Outcome<T> earlierOutcome(XaTransaction tx, RuntimeException failure) {
+        TxnStatus earlier = earlierRuns.find(gid, tx.timeLeft()).orElseThrow(() -> failure);
         log.info("Transaction {}: its body has failed, but an earlier run has decided it", gid, failure);
         return repeated(tx, earlier, null);
     }
@@ -197,6 +171,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
     /** Returns an earlier decision as the outcome of this run, unless it is the commit of other work. */
     private <T> Outcome<T> repeated(XaTransaction tx, TxnStatus earlier, T value) {
         Set<String> writers = tx.writers();
+        OnePhaseCommit onePhase = planner.onePhase();
         try {
             boolean applies = !earlier.state().isCommit()
                     || (onePhase != null && onePhase.isCommittedIn(writers, gid))
@@ -219,7 +194,20 @@ final class TwoPhaseRun implements TwoPhaseCall {
         }
     }
 
+    /** Runs the body. If it fails, rolls the branches back. */
     private <T> T inside(TwoPhaseBody<T> body, XaTransaction tx) {
+        try {
+            return asCurrent(body, tx);
+        } catch (Throwable e) {
+            if (tx.isOverdue()) {
+                earlierRuns.timedOut(gid);
+            }
+            tx.rollback();
+            throw e;
+        }
+    }
+
+    private <T> T asCurrent(TwoPhaseBody<T> body, XaTransaction tx) {
         current.set(tx);
         try {
             T value = BodyFailures.call(body, tx);

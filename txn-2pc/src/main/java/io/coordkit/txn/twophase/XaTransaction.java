@@ -12,7 +12,6 @@ import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.twophase.internal.database.BranchXid;
 import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import io.coordkit.txn.twophase.internal.database.XaBranch;
-import io.coordkit.txn.twophase.internal.database.XaErrors;
 import java.sql.Connection;
 import java.time.Duration;
 import java.util.HashSet;
@@ -25,7 +24,6 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
-import javax.transaction.xa.XAException;
 import org.jdbi.v3.core.Jdbi;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -179,6 +177,15 @@ public final class XaTransaction implements TwoPhaseTransaction {
         return branch;
     }
 
+    TxnStart start() {
+        return start;
+    }
+
+    /** The rest of the timeout; zero once it has passed. */
+    Duration timeLeft() {
+        return timeLeft.get();
+    }
+
     /** Whether the timeout has passed. */
     boolean isOverdue() {
         return timeLeft.get().isZero();
@@ -230,29 +237,19 @@ public final class XaTransaction implements TwoPhaseTransaction {
         }
     }
 
-    /**
-     * Makes all branches refuse further writes of the transaction's body. If this fails for a branch, the branch will not
-     * vote to commit, and the transaction is aborted. The XA end is left to the prepares, which run at the same time.
-     */
-    List<TxnBranch> end() {
-        begun.values().forEach(branch -> {
-            try {
-                branch.finishBeforePrepare(timeLeft);
-            } catch (XAException e) {
-                log.info(
-                        "{} cannot be committed, so its transaction will be aborted: {}",
-                        branch.xid(),
-                        XaErrors.reason(e),
-                        e);
-            }
-        });
-        isVoting = true;
+    /** Accepts no more branches, and returns all of them. */
+    List<TxnBranch> endBranches() {
         return branches.end();
     }
 
-    /** Returns a runner for last-resource commit, if a branch is fit for it. Call this after {@link #end}. */
-    <T> Optional<CoordinatorEngine.Runner<T>> lastResource(List<TxnBranch> all) {
-        return LastResource.runner(coordinator, all, List.copyOf(begun.values()), timeLeft);
+    /** The branches in the coordinator's own databases. Call this after {@link #close}. */
+    List<XaBranch> inDatabases() {
+        return List.copyOf(begun.values());
+    }
+
+    /** Notes that the branches are left to their votes. */
+    void beginVoting() {
+        isVoting = true;
     }
 
     /**

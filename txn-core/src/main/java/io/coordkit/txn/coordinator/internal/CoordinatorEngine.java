@@ -114,7 +114,28 @@ public final class CoordinatorEngine implements AutoCloseable {
      */
     public <T> Outcome<T> run(String gid, TxnStart start, List<TxnBranch> branches, T value)
             throws InterruptedException {
-        return transactions.run(gid, start, branches, value, DecisionWriter.inLog(runtime));
+        return begin(gid, start, branches, this.<T>writerInLog()).decide(value);
+    }
+
+    /**
+     * Accepts a transaction whose branches are complete. If this method throws, the run has not begun, and no branch is
+     * called.
+     *
+     * @throws IllegalStateException if the coordinator is closed or replaced
+     * @throws IllegalArgumentException if the decision would be too large for the log
+     */
+    public <T> BegunRun<T> begin(String gid, TxnStart start, List<TxnBranch> branches, DecisionWriter<T> writer) {
+        return transactions.begin(gid, start, branches, writer);
+    }
+
+    /** Returns a writer that only writes the decision. */
+    public <T> DecisionWriter<T> writerInLog() {
+        return DecisionWriter.inLog(runtime);
+    }
+
+    /** Returns the writer of {@link #with}, and throws as that method. */
+    public <T> DecisionWriter<T> writerWith(LocalWork<T> work) {
+        return DecisionWriter.with(work, runtime);
     }
 
     /**
@@ -186,8 +207,9 @@ public final class CoordinatorEngine implements AutoCloseable {
      * @throws IllegalStateException if the transaction log is not in a database
      */
     public <T> Runner<T> with(LocalWork<T> work) {
-        DecisionWriter<T> writer = DecisionWriter.with(work, runtime);
-        return (gid, start, branches, value) -> transactions.run(gid, start, branches, value, writer);
+        DecisionWriter<T> writer = writerWith(work);
+        return (gid, start, branches, value) ->
+                begin(gid, start, branches, writer).decide(value);
     }
 
     /** Finds the {@link #logLocation} now, so that the first transactions can use it. A failure only delays that. */
@@ -202,11 +224,10 @@ public final class CoordinatorEngine implements AutoCloseable {
         return LastResourceCommit.fits(branches) ? locator.flatMap(LogLocator::location) : Optional.empty();
     }
 
-    /** Returns a runner for one transaction, whose branch at the {@link #logLocation} commits with the decision. */
-    public <T> Runner<T> decidedBy(DecidingBranch deciding, LogLocation location) {
-        DecisionWriter<T> writer = new LastResourceCommit<>(
+    /** Returns a writer for one transaction, whose branch at the {@link #logLocation} commits with the decision. */
+    public <T> DecisionWriter<T> writerIn(DecidingBranch deciding, LogLocation location) {
+        return new LastResourceCommit<>(
                 deciding, location, locator.orElseThrow().table(), runtime);
-        return (gid, start, branches, value) -> transactions.run(gid, start, branches, value, writer);
     }
 
     /** Runs transactions like {@link CoordinatorEngine#run}, but writes the decision in another way. */

@@ -17,7 +17,7 @@ import java.time.Duration;
  * @param <T> the type of the value that the transaction's body returned
  */
 @FunctionalInterface
-interface DecisionWriter<T> {
+public interface DecisionWriter<T> {
     /**
      * Writes the decision and waits for the answer. The maximum wait is the rest of the transaction's timeout plus
      * {@link CoordinatorBuilder#logTimeout}.

@@ -105,18 +105,19 @@ final class TransactionRunner {
         return new TxnStart(terms, runtime.nanoTime(), runtime.deadline(terms.timeout()));
     }
 
-    <T> Outcome<T> run(String gid, TxnStart began, List<TxnBranch> branches, T value, DecisionWriter<T> writer)
-            throws InterruptedException {
+    <T> BegunRun<T> begin(String gid, TxnStart began, List<TxnBranch> branches, DecisionWriter<T> writer) {
         requireNotReplaced();
         runtime.log().tooLarge(branches).ifPresent(why -> {
             throw new IllegalArgumentException("Transaction '" + gid + "' is too large, and was not begun: " + why);
         });
         TransactionRun run = open(gid, began, branches.size());
-        try {
-            return run.decide(branches, value, writer);
-        } finally {
-            leave(run);
-        }
+        return value -> {
+            try {
+                return run.decide(branches, value, writer);
+            } finally {
+                leave(run);
+            }
+        };
     }
 
     /**

@@ -290,7 +290,7 @@ public final class OpenDatabase implements BranchEndpoint {
         return isHere ? CompletableFuture.supplyAsync(answer, Runnable::run) : work(answer);
     }
 
-    /** A call blocks only a thread that has asked for that; see {@link XaBranch#voteOnThisThread}. */
+    /** A call blocks only a thread that has asked for that; see {@link VotePlan#voter}. */
     @Override
     public boolean mayBlock() {
         return false;

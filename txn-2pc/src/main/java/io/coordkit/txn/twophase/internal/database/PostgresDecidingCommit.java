@@ -49,7 +49,6 @@ final class PostgresDecidingCommit {
     private final PostgresXaResource xa;
     private final List<LogLocation> logs;
     private final Duration idleTimeout;
-    private final StatementSetting beforeInsert;
     private final StatementSetting checkBeforeInsert;
 
     private PostgresDecidingCommit(
@@ -60,14 +59,13 @@ final class PostgresDecidingCommit {
         this.logs = logs;
         this.idleTimeout = idleTimeout;
         String durable = session.one(row -> row.getString(1), DURABLE) + "; " + SAVEPOINT;
-        this.beforeInsert = new StatementSetting(durable, "");
-        this.checkBeforeInsert = new StatementSetting(check + "; " + durable, "");
+        this.checkBeforeInsert = new StatementSetting(check.isEmpty() ? durable : check + "; " + durable, "");
     }
 
     /**
      * Examines a new, direct connection. Empty if it cannot write to any log.
      *
-     * @param check the statements of the connection's {@link PooledXa#checkedPrepare}
+     * @param check the statements of the connection's {@link PooledXa#checkedPrepare}; empty if it has none
      */
     static Optional<PostgresDecidingCommit> of(
             XaSession session, PostgresXaResource xa, Duration idleTimeout, String check) throws SQLException {
@@ -113,13 +111,11 @@ final class PostgresDecidingCommit {
 
     /**
      * Returns true if the branch is committed with the row, and false if it is still open without it. After a failure,
-     * close the connection: only the log knows the result.
-     *
-     * @param withCheck whether the check of the branch is still to be made
+     * close the connection: only the log knows the result. The branch's check precedes the insert.
      */
-    boolean run(RowUpdate insert, boolean withCheck, Duration timeLeft) throws XAException {
+    boolean run(RowUpdate insert, Duration timeLeft) throws XAException {
         try {
-            if (session.limitedTo(timeLeft, () -> commitWith(insert, withCheck))) {
+            if (session.limitedTo(timeLeft, () -> commitWith(insert))) {
                 xa.ended();
                 return true;
             }
@@ -134,9 +130,9 @@ final class PostgresDecidingCommit {
         }
     }
 
-    private boolean commitWith(RowUpdate insert, boolean withCheck) throws SQLException {
+    private boolean commitWith(RowUpdate insert) throws SQLException {
         return session.sendingFirst(
-                withCheck ? checkBeforeInsert : beforeInsert,
+                checkBeforeInsert,
                 () -> session.dialect().updateAndCommit().orElseThrow().run(session, insert));
     }
 

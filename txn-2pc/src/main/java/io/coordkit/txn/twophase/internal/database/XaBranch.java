@@ -1,9 +1,5 @@
 package io.coordkit.txn.twophase.internal.database;
 
-import static java.util.Objects.requireNonNull;
-
-import io.coordkit.internal.concurrent.Threads;
-import io.coordkit.internal.sql.RowUpdate;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.runner.CommitBlocker;
 import io.coordkit.jdbc.internal.runner.RestrictedConnection;
@@ -17,10 +13,8 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.Supplier;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
-import org.jspecify.annotations.Nullable;
 
 /**
  * An XA branch and the connection on which it runs, from its first statement to its end. XA calls for the branch run
@@ -29,9 +23,6 @@ import org.jspecify.annotations.Nullable;
  */
 public final class XaBranch {
     private static final Duration MAX_WAIT = Duration.ofSeconds(1);
-
-    /** Leaves the server time to answer the cancel that is sent at the transaction's timeout. */
-    private static final Duration AFTER_TIMEOUT = Duration.ofMillis(250);
 
     private final PooledXa connection;
     private final BranchXid xid;
@@ -43,25 +34,23 @@ public final class XaBranch {
     private final CommitBlocker blocker;
     private final RestrictedConnection lent;
 
-    /** Whether {@link #finishBody} has succeeded; guarded by the lock. */
-    private boolean bodyFinished;
-    /** The prepare, if it must make the check that {@link #finishBody} has left out; guarded by the lock. */
-    private XaSession.@Nullable Calls checkedPrepare;
     /** Held during each XA call. */
     private final ReentrantLock lock = new ReentrantLock();
 
-    /** See {@link #voteOnThisThread}. */
-    private volatile @Nullable Voter voter;
-    /** See {@link #decideWith}. */
-    private volatile @Nullable RowUpdate decision;
-
-    private record Voter(Thread thread, Supplier<Duration> timeLeft) {}
+    /** Replaced once, by {@link #finishBody(VotePlan)}. */
+    private volatile BranchVote vote;
 
     private final AtomicReference<State> state = new AtomicReference<>(State.ACTIVE);
 
     private enum State {
         ACTIVE,
+
+        /** Only Coordkit can still write. */
+        BODY_FINISHED,
+
+        /** Only the vote or the transaction's outcome ends the branch. */
         IDLE,
+
         PREPARED,
         ENDED,
         /** The branch changed nothing and ended with its vote. */
@@ -69,7 +58,11 @@ public final class XaBranch {
         /** The branch has committed with its vote, together with the decision. */
         DECIDED,
         /** The connection was closed while the branch was active. */
-        ABORTED
+        ABORTED;
+
+        boolean isActive() {
+            return this == ACTIVE || this == BODY_FINISHED;
+        }
     }
 
     /** The answer to a prepare. */
@@ -86,6 +79,7 @@ public final class XaBranch {
         this.timeLeftAtBegin = timeLeft;
         this.server = server;
         this.readOnly = readOnly;
+        this.vote = new BranchVote(connection, xid, readOnly, null);
         this.watch = new SessionWatch(connection.forBody(), server);
         this.blocker = new CommitBlocker(watch.connection(), xid.gid(), inDoubt -> {});
         this.lent = new RestrictedConnection(watch.connection(), blocker);
@@ -137,7 +131,7 @@ public final class XaBranch {
         return lent.connection();
     }
 
-    /** The connection for Coordkit's own rows. Use it only before the body, or after {@link #finishBody}. */
+    /** The connection for Coordkit's own rows. Use it only before the body, or after {@link #finishBody()}. */
     public Statements session() {
         return connection.session();
     }
@@ -202,27 +196,49 @@ public final class XaBranch {
      * @throws XAException if the branch cannot be committed
      */
     public void finishBody() throws XAException {
+        finish(false);
+    }
+
+    /**
+     * As {@link #finishBody()}, and sets how the branch votes. The server's check is left to the vote if that saves a round
+     * trip. The XA end is left to it too, because the votes of all branches run at the same time.
+     */
+    public void finishBody(VotePlan plan) throws XAException {
+        BranchVote planned = new BranchVote(connection, xid, readOnly, plan);
+        finish(planned.includesCheck());
+        if (planned.decides()) {
+            leaveActive(State.IDLE); // it stays open until its vote; PostgreSQL needs no XA end
+        }
+        vote = planned;
+    }
+
+    private void finish(boolean voteChecks) throws XAException {
         lent.takeBack();
         acquire();
         try {
             requireConnection();
-            if (state.get() == State.ACTIVE && !bodyFinished) {
+            if (state.get() != State.ACTIVE) {
+                return;
+            }
+            if (voteChecks && !blocker.hasSeenFailure()) { // after a failed statement, our error must name that failure
+                requireWhole(() -> {});
+            } else {
                 requireWhole(() -> server.requireCommittable(connection));
                 guarded(() -> server.restoreRole(connection, watch.hasChanged()));
-                bodyFinished = true;
             }
+            leaveActive(State.BODY_FINISHED);
         } finally {
             lock.unlock();
         }
     }
 
-    /** Ends all writes of the branch (XA end), also those of Coordkit. See {@link #finishBody}. */
+    /** Ends all writes of the branch (XA end), also those of Coordkit. See {@link #finishBody()}. */
     public void end() throws XAException {
         finishBody();
         acquire();
         try {
             requireConnection();
-            if (state.get() == State.ACTIVE) {
+            if (isActive()) {
                 guarded(() -> connection.xa().end(xid, XAResource.TMSUCCESS));
                 leaveActive(State.IDLE);
             }
@@ -231,45 +247,14 @@ public final class XaBranch {
         }
     }
 
-    /**
-     * As {@link #finishBody}, but leaves the server's check to {@link #prepare} if that saves a round trip. After a failed
-     * statement, the check runs here, so that its error names that failure.
-     *
-     * @param timeLeft the rest of the transaction's timeout
-     */
-    public void finishBeforePrepare(Supplier<Duration> timeLeft) throws XAException {
+    /** Whether the branch can commit together with a decision in that log. Waits for a running statement of the body. */
+    public boolean canDecideIn(LogLocation log) {
         lent.takeBack();
-        acquire();
-        try {
-            PooledXa.CheckedPrepare together = connection.checkedPrepare();
-            if (together != null && !bodyFinished && !readOnly && !blocker.hasSeenFailure()) {
-                requireWhole(() -> {});
-                checkedPrepare = () -> together.run(xid, timeLeft.get());
-                bodyFinished = true;
-            }
-            finishBody();
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /**
-     * Ends the branch's writes and returns true if it can commit together with a decision in that log. It then stays open
-     * until its vote, and only its transaction's outcome ends it. Call this after {@link #finishBeforePrepare}.
-     */
-    public boolean keepOpenToDecideIn(LogLocation log) {
         PostgresDecidingCommit commit = connection.decidingCommit();
         return commit != null
                 && commit.isPossible(log, timeLeftAtBegin)
-                && bodyFinished
                 && !readOnly
-                && !watch.hasChanged() // for example, a temporary table must still abort the transaction
-                && state.compareAndSet(State.ACTIVE, State.IDLE); // PostgreSQL needs no XA end
-    }
-
-    /** Makes {@link #prepare} commit with this insert, if the server accepts it. See {@link #keepOpenToDecideIn}. */
-    public void decideWith(RowUpdate insert) {
-        decision = insert;
+                && !watch.hasChanged(); // for example, a temporary table must still abort the transaction
     }
 
     /** Whether the server has confirmed the commit with the decision. */
@@ -279,27 +264,12 @@ public final class XaBranch {
 
     /** Names {@link #prepare} in messages. */
     String nameOfVote() {
-        return decision == null ? "prepare" : "last-resource commit";
+        return vote.decides() ? "last-resource commit" : "prepare";
     }
 
-    /**
-     * Lets this thread make the call for the branch's vote, which saves two thread switches. The vote then waits for an
-     * answer only until the transaction's timeout.
-     */
-    public void voteOnThisThread(Supplier<Duration> timeLeft) {
-        voter = new Voter(Thread.currentThread(), timeLeft);
-    }
-
-    /**
-     * False for a vote of several round trips, and on a virtual thread, whose interrupt would close the connection. The
-     * server could then finish the prepare after the rollback, and the rows would stay locked until a scan.
-     */
+    /** See {@link BranchVote#isForThisThread}. */
     boolean votesOnThisThread() {
-        Voter known = voter;
-        return known != null
-                && known.thread().equals(Thread.currentThread())
-                && !Threads.isVirtual(known.thread())
-                && (checkedPrepare != null || decision != null);
+        return vote.isForThisThread();
     }
 
     public Vote prepare() throws XAException {
@@ -308,54 +278,19 @@ public final class XaBranch {
             if (state.get() == State.ENDED) {
                 throw new XAException(XAException.XA_RBROLLBACK);
             }
-            if (state.get() == State.PREPARED || isOver()) {
-                return vote();
+            if (state.get() != State.PREPARED && !isOver()) {
+                end();
+                guarded(() -> state.set(
+                        switch (vote.cast()) {
+                            case PREPARED -> State.PREPARED;
+                            case READ_ONLY -> State.READ_ONLY;
+                            case DECIDED -> State.DECIDED;
+                        }));
             }
-            end();
-            if (decision != null) {
-                inTime(this::commitWithDecision);
-            }
-            if (!hasDecided()) {
-                inTime(this::sendPrepare);
-            }
-            return vote();
+            return state.get() == State.READ_ONLY ? Vote.READ_ONLY : Vote.YES;
         } finally {
             lock.unlock();
         }
-    }
-
-    private void inTime(XaSession.Calls vote) throws XAException {
-        Voter known = voter;
-        guarded(
-                known != null && votesOnThisThread()
-                        ? () -> connection
-                                .session()
-                                .within(known.timeLeft().get().plus(AFTER_TIMEOUT), vote)
-                        : vote);
-    }
-
-    private void commitWithDecision() throws XAException {
-        Duration left = requireNonNull(voter).timeLeft().get();
-        if (requireNonNull(connection.decidingCommit()).run(requireNonNull(decision), checkedPrepare != null, left)) {
-            state.set(State.DECIDED);
-        }
-    }
-
-    private void sendPrepare() throws XAException, SQLException {
-        if (readOnly && !server.hasChanged(connection.session())) {
-            connection.xa().rollback(xid); // this releases its locks
-            state.set(State.READ_ONLY);
-        } else if (checkedPrepare != null) {
-            checkedPrepare.run();
-            state.set(State.PREPARED);
-        } else {
-            boolean isOver = connection.xa().prepare(xid) == XAResource.XA_RDONLY;
-            state.set(isOver ? State.READ_ONLY : State.PREPARED);
-        }
-    }
-
-    private Vote vote() {
-        return state.get() == State.READ_ONLY ? Vote.READ_ONLY : Vote.YES;
     }
 
     private boolean isOver() {
@@ -405,7 +340,7 @@ public final class XaBranch {
         acquire();
         try {
             requireConnection();
-            if (state.get() == State.ACTIVE) {
+            if (isActive()) {
                 guarded(() -> connection.xa().end(xid, XAResource.TMFAIL));
                 guarded(() -> connection.xa().rollback(xid));
                 leaveActive(State.ENDED);
@@ -420,9 +355,13 @@ public final class XaBranch {
 
     /** Competes with {@link #abort}. So a connection that is being closed is neither prepared nor reused. */
     private void leaveActive(State next) throws XAException {
-        if (!state.compareAndSet(State.ACTIVE, next)) {
+        if (!moveIfActive(next)) {
             throw new XAException(XAException.XA_RBTIMEOUT);
         }
+    }
+
+    private boolean moveIfActive(State next) {
+        return state.getAndUpdate(now -> now.isActive() ? next : now).isActive();
     }
 
     private void requireConnection() throws XAException {
@@ -452,7 +391,7 @@ public final class XaBranch {
      * @return whether the connection is being closed
      */
     public boolean abort(Executor threads) {
-        if (!state.compareAndSet(State.ACTIVE, State.ABORTED)) {
+        if (!moveIfActive(State.ABORTED)) {
             return false;
         }
         revoke();
@@ -462,7 +401,7 @@ public final class XaBranch {
 
     /** Whether {@link #abort} would close the connection. */
     public boolean isActive() {
-        return state.get() == State.ACTIVE;
+        return state.get().isActive();
     }
 
     public boolean isPrepared() {
@@ -474,7 +413,7 @@ public final class XaBranch {
      * connection is closed.
      */
     boolean isUnprepared() {
-        return state.get() == State.ACTIVE || state.get() == State.IDLE;
+        return isActive() || state.get() == State.IDLE;
     }
 
     /**

@@ -1,0 +1,58 @@
+package io.coordkit.txn.twophase;
+
+import io.coordkit.txn.Outcome;
+import io.coordkit.txn.TxnStatus;
+import io.coordkit.txn.coordinator.internal.BegunRun;
+import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
+import io.coordkit.txn.coordinator.internal.DecisionWriter;
+import io.coordkit.txn.core.internal.LogLocation;
+import io.coordkit.txn.spi.TxnBranch;
+import io.coordkit.txn.twophase.internal.database.OpenDatabase;
+import io.coordkit.txn.twophase.internal.database.XaBranch;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+
+/**
+ * How a transaction commits. {@link CommitPlanner} chooses one plan after the body. Immutable.
+ *
+ * @param <T> the type of the value that the body has returned
+ */
+sealed interface CommitPlan<T> {
+    /**
+     * Hands the branches over, so that only the transaction's outcome ends them. If this method throws, nothing has begun,
+     * and the caller must roll them back.
+     */
+    BegunRun<T> begin(XaTransaction tx, CoordinatorEngine coordinator);
+
+    /** The only branch commits without a vote, and its database stores the decision. */
+    record OnePhase<T>(OnePhaseCommit commit, OpenDatabase database, XaBranch branch) implements CommitPlan<T> {
+        @Override
+        public BegunRun<T> begin(XaTransaction tx, CoordinatorEngine coordinator) {
+            CompletableFuture<TxnStatus> decision = database.work(() -> commit.commit(database, branch, coordinator))
+                    .toCompletableFuture();
+            return value -> {
+                Outcome<T> outcome = coordinator.alone(tx.gid(), tx.start(), value, decision);
+                if (!decision.isDone()) {
+                    tx.expire(); // the timeout has passed, but its timer may be late
+                }
+                return outcome;
+            };
+        }
+    }
+
+    /** All other branches prepare. Then the one in the log's database commits together with the decision. */
+    record WithLastResource<T>(List<TxnBranch> branches, LastResource last, LogLocation log) implements CommitPlan<T> {
+        @Override
+        public BegunRun<T> begin(XaTransaction tx, CoordinatorEngine coordinator) {
+            return coordinator.begin(tx.gid(), tx.start(), branches, coordinator.writerIn(last, log));
+        }
+    }
+
+    /** All branches prepare. Then the writer stores the decision, alone or with local work. */
+    record PrepareAll<T>(List<TxnBranch> branches, DecisionWriter<T> writer) implements CommitPlan<T> {
+        @Override
+        public BegunRun<T> begin(XaTransaction tx, CoordinatorEngine coordinator) {
+            return coordinator.begin(tx.gid(), tx.start(), branches, writer);
+        }
+    }
+}

@@ -1,0 +1,102 @@
+package io.coordkit.txn.twophase.internal.database;
+
+import static java.util.Objects.requireNonNull;
+
+import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.sql.RowUpdate;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Supplier;
+import javax.transaction.xa.XAException;
+import javax.transaction.xa.XAResource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The calls with which one {@link XaBranch} votes. Immutable.
+ *
+ * @param plan null for a participant's branch, which always prepares through its driver
+ */
+record BranchVote(
+        PooledXa connection,
+        BranchXid xid,
+        boolean readOnly,
+        @Nullable VotePlan plan) {
+    /** Leaves the server time to answer the cancel that is sent at the transaction's timeout. */
+    private static final Duration AFTER_TIMEOUT = Duration.ofMillis(250);
+
+    enum Result {
+        PREPARED,
+
+        /** The branch changed nothing and has ended. */
+        READ_ONLY,
+
+        /** The branch has committed together with the decision. */
+        DECIDED
+    }
+
+    @FunctionalInterface
+    private interface Call<T> {
+        T run() throws XAException, SQLException;
+    }
+
+    /** Whether the server's check of the branch travels with the vote, which saves a round trip. */
+    boolean includesCheck() {
+        return plan != null && connection.checkedPrepare() != null && !readOnly;
+    }
+
+    boolean decides() {
+        return plan != null && plan.decision() != null;
+    }
+
+    /**
+     * Whether this thread is the plan's voter. False for a vote of several round trips, and on a virtual thread, whose
+     * interrupt would close the connection. The server could then finish the prepare after the rollback, and the rows
+     * would stay locked until a scan.
+     */
+    boolean isForThisThread() {
+        Thread thread = Thread.currentThread();
+        return plan != null
+                && thread.equals(plan.voter())
+                && !Threads.isVirtual(thread)
+                && (includesCheck() || decides());
+    }
+
+    /** Call this after the XA end. */
+    Result cast() throws XAException, SQLException {
+        if (plan == null) {
+            return prepareByDriver();
+        }
+        Supplier<Duration> timeLeft = plan.timeLeft();
+        Supplier<RowUpdate> insert = plan.decision();
+        if (insert != null
+                && inTime(
+                        timeLeft,
+                        () -> requireNonNull(connection.decidingCommit()).run(insert.get(), timeLeft.get()))) {
+            return Result.DECIDED;
+        }
+        return inTime(timeLeft, () -> includesCheck() ? prepareWithCheck(timeLeft.get()) : prepareByDriver());
+    }
+
+    private <T> T inTime(Supplier<Duration> timeLeft, Call<T> call) throws XAException, SQLException {
+        if (!isForThisThread()) {
+            return call.run();
+        }
+        AtomicReference<T> answer = new AtomicReference<>();
+        connection.session().within(timeLeft.get().plus(AFTER_TIMEOUT), () -> answer.set(call.run()));
+        return requireNonNull(answer.get());
+    }
+
+    private Result prepareWithCheck(Duration timeLeft) throws XAException {
+        requireNonNull(connection.checkedPrepare()).run(xid, timeLeft);
+        return Result.PREPARED;
+    }
+
+    private Result prepareByDriver() throws XAException, SQLException {
+        if (readOnly && !connection.server().hasChanged(connection.session())) {
+            connection.xa().rollback(xid); // this releases its locks
+            return Result.READ_ONLY;
+        }
+        return connection.xa().prepare(xid) == XAResource.XA_RDONLY ? Result.READ_ONLY : Result.PREPARED;
+    }
+}

@@ -1,0 +1,32 @@
+package io.coordkit.txn.twophase.internal.database;
+
+import io.coordkit.internal.sql.RowUpdate;
+import java.time.Duration;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * How a coordinator's branch votes. It is the branch's part of the transaction's commit plan. Immutable.
+ *
+ * @param timeLeft the rest of the transaction's timeout
+ * @param voter the thread that may make the call itself, which saves two thread switches. Such a call waits for its
+ *     answer only until the transaction's timeout. Null to use a thread of the database
+ * @param decision returns the insert of the decision, if the branch commits with it instead of preparing; otherwise null
+ */
+public record VotePlan(
+        Supplier<Duration> timeLeft,
+        @Nullable Thread voter,
+        @Nullable Supplier<RowUpdate> decision) {
+    public static VotePlan prepare(Supplier<Duration> timeLeft) {
+        return new VotePlan(timeLeft, null, null);
+    }
+
+    public static VotePlan prepareOnThisThread(Supplier<Duration> timeLeft) {
+        return new VotePlan(timeLeft, Thread.currentThread(), null);
+    }
+
+    /** The branch prepares after all if the server rejects the insert. */
+    public static VotePlan decideOnThisThread(Supplier<Duration> timeLeft, Supplier<RowUpdate> insert) {
+        return new VotePlan(timeLeft, Thread.currentThread(), insert);
+    }
+}
