@@ -6,6 +6,7 @@ import io.coordkit.internal.sql.SqlText;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.WatchedConnection;
 import io.coordkit.jdbc.internal.runner.TransactionRules.Effect;
+import io.coordkit.jdbc.internal.runner.UserSql.Change;
 import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.internal.FailureText;
 import java.sql.Connection;
@@ -14,7 +15,6 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.Statement;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -33,8 +33,6 @@ public final class CommitBlocker {
     private static final String ROLLED_BACK = "40001";
     /** PostgreSQL's state of a transaction in which a statement has failed. */
     private static final String ABORTED = "25P02";
-    /** Other writes can report 0 rows although they have changed some, such as {@code TRUNCATE}. */
-    private static final Pattern REPORTS_ROWS = Pattern.compile("(UPDATE|DELETE)\\b");
 
     private final Connection session;
     private final String gid;
@@ -82,7 +80,7 @@ public final class CommitBlocker {
         return mayHaveCommitted;
     }
 
-    /** Counting begins with the first call, because it parses each statement. */
+    /** Counting begins with the first call, because it may parse statements. */
     int countWrites() {
         countsWrites = true;
         return failedCalls.writes();
@@ -93,20 +91,14 @@ public final class CommitBlocker {
      * A single statement does not if it fails, or if it is an update or delete that finds no row.
      */
     @Nullable
-    Object counted(String sql, boolean isWatched, Statement statement, Call call) throws Throwable {
-        if (!countsWrites) {
-            return call.run();
-        }
-        SqlText text = SqlText.read(sql, own().dialect().syntax());
-        if (!isWatched && !text.writes()) {
-            return call.run();
-        }
-        if (isWatched || text.statements().size() > 1) {
+    Object counted(UserSql sql, Statement statement, Call call) throws Throwable {
+        Change change = countsWrites ? sql.change(own()) : Change.NONE;
+        if (change == Change.EVEN_IF_FAILED) {
             failedCalls.addWrite();
-            return call.run();
         }
         Object answer = call.run();
-        if (!REPORTS_ROWS.matcher(text.statements().get(0)).lookingAt() || !hasFoundNoRow(statement, answer)) {
+        if (change == Change.IF_SUCCESSFUL
+                || (change == Change.IF_ROWS_ARE_REPORTED && !hasFoundNoRow(statement, answer))) {
             failedCalls.addWrite();
         }
         return answer;
@@ -142,14 +134,14 @@ public final class CommitBlocker {
     }
 
     /**
-     * Returns whether a statement could end the transaction. Such a statement must run in {@link #watched}.
+     * Finds out whether a statement could end the transaction.
      *
      * @throws SQLFeatureNotSupportedException if the statement would certainly end the transaction
      */
-    boolean mustWatch(String sql) throws SQLException {
+    UserSql inspect(String sql) throws SQLException {
         beforeStatement.run(sql);
         if (TransactionRules.isPlain(sql)) {
-            return false;
+            return new UserSql(sql, null, false);
         }
         Dialect dialect = own().dialect();
         SqlText text = SqlText.read(sql, sql.indexOf('\\') < 0 ? dialect.syntax() : dialect.syntax(own()));
@@ -165,7 +157,7 @@ public final class CommitBlocker {
             }
             isUnknown |= effect != Effect.NONE;
         }
-        return isUnknown;
+        return new UserSql(sql, text, isUnknown);
     }
 
     /** Returns at most the first two words of a statement, because the rest may contain private data. */

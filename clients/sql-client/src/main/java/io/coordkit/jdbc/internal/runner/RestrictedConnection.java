@@ -75,9 +75,9 @@ public final class RestrictedConnection {
         this.keeper = keeper;
         this.owner = owner;
         this.showsDriver = showsDriver;
-        this.connection = (Connection) proxy(Connection.class, new Restricted(session, null, null, false));
+        this.connection = (Connection) proxy(Connection.class, new Restricted(session, null, null));
         this.driver = new RestrictedPgDriver(
-                session, keeper, (type, target) -> proxy(type, new Restricted(target, null, null, false)));
+                session, keeper, (type, target) -> proxy(type, new Restricted(target, null, null)));
     }
 
     /** The connection for the code that must not end the transaction. */
@@ -192,17 +192,17 @@ public final class RestrictedConnection {
         /** The wrapper of the object that has created the target; null for the connection. */
         private final @Nullable Object maker;
         /** The SQL of a prepared statement. */
-        private final @Nullable String prepared;
+        private final @Nullable UserSql prepared;
         /** Whether this is a statement whose SQL may end the transaction. */
         private volatile boolean watched;
 
         private volatile Duration queryTimeout = Duration.ZERO;
 
-        Restricted(Object target, @Nullable Object maker, @Nullable String prepared, boolean watched) {
+        Restricted(Object target, @Nullable Object maker, @Nullable UserSql prepared) {
             this.prepared = prepared;
             this.target = target;
             this.maker = maker;
-            this.watched = watched;
+            this.watched = prepared != null && prepared.mayEndTransaction;
         }
 
         @Override
@@ -217,8 +217,7 @@ public final class RestrictedConnection {
 
         private @Nullable Object dispatch(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
             if (!DriverCalls.isJdbc(method.getDeclaringClass())) {
-                return whileLent(
-                        method, () -> lent(proxy, driver.invoke(proxy, target, method, arguments), null, false));
+                return whileLent(method, () -> lent(proxy, driver.invoke(proxy, target, method, arguments), null));
             }
             if (method.getName().equals("close")) { // allowed after takeBack, too
                 return target instanceof Connection ? null : close(method, arguments);
@@ -274,8 +273,8 @@ public final class RestrictedConnection {
 
         /** Calls the driver, unless the call would end the transaction. */
         private @Nullable Object kept(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
-            String sql = WatchedConnection.sql(method, arguments);
-            boolean watch = sql != null && keeper.mustWatch(sql);
+            String text = WatchedConnection.sql(method, arguments);
+            UserSql sql = text == null ? null : keeper.inspect(text);
             if (target instanceof Connection) {
                 Object answer = call(method, arguments);
                 if (method.getName().equals("rollback")) {
@@ -283,27 +282,27 @@ public final class RestrictedConnection {
                 } else if (answer instanceof Savepoint) {
                     keeper.failedCalls.savepointSet(answer);
                 }
-                return lent(proxy, answer, sql, watch);
+                return lent(proxy, answer, sql);
             }
-            if (watch) {
+            if (sql != null && sql.mayEndTransaction) {
                 watched = true;
             }
             if (method.getName().equals("setQueryTimeout")) {
                 queryTimeout = Duration.ofSeconds((Integer) Objects.requireNonNull(arguments)[0]);
             }
             boolean runs = method.getName().startsWith("execute");
-            String executed = sql == null ? prepared : sql;
+            UserSql executed = sql == null ? prepared : sql;
             CommitBlocker.Call ofDriver = () -> call(method, arguments);
             CommitBlocker.Call checked = runs && watched ? () -> keeper.watched(ofDriver) : ofDriver;
             Object answer = executed != null
                             && target instanceof Statement statement
                             && (runs || method.getName().equals("addBatch"))
-                    ? keeper.counted(executed, watched, statement, checked)
+                    ? keeper.counted(executed, statement, checked)
                     : checked.run();
             if (runs && executed != null) {
-                keeper.failedCalls.executed(executed);
+                keeper.failedCalls.executed(executed.sql);
             }
-            return lent(proxy, answer, null, false);
+            return lent(proxy, answer, null);
         }
 
         private @Nullable Object close(Method method, Object @Nullable [] arguments) throws Throwable {
@@ -340,7 +339,7 @@ public final class RestrictedConnection {
             }
         }
 
-        private @Nullable Object lent(Object proxy, @Nullable Object answer, @Nullable String sql, boolean watch) {
+        private @Nullable Object lent(Object proxy, @Nullable Object answer, @Nullable UserSql sql) {
             if (answer instanceof Connection) {
                 return connection;
             }
@@ -355,7 +354,7 @@ public final class RestrictedConnection {
             }
             for (Class<?> type : WRAPPED) {
                 if (answer != null && type.isInstance(answer)) {
-                    return proxy(type, new Restricted(answer, proxy, sql, watch));
+                    return proxy(type, new Restricted(answer, proxy, sql));
                 }
             }
             return answer;

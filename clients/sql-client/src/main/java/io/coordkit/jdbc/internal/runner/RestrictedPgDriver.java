@@ -115,7 +115,7 @@ final class RestrictedPgDriver {
     /** The driver's {@code CopyManager} starts each COPY with this call. */
     private @Nullable Object startCopy(Object executor, Method method, Object[] arguments) throws Throwable {
         CommitBlocker.Call start = () -> call(executor, method, arguments);
-        Object operation = guard.mustWatch((String) arguments[0]) ? guard.watched(start) : start.run();
+        Object operation = guard.inspect((String) arguments[0]).mayEndTransaction ? guard.watched(start) : start.run();
         return operation == null ? null : copy(method.getReturnType(), operation);
     }
 
