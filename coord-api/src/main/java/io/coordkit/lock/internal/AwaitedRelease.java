@@ -19,6 +19,14 @@ public interface AwaitedRelease {
     /** Closes this hold. If a wait is needed, the future completes after it on the client's callback executor. */
     CompletableFuture<Void> releaseAsync();
 
+    /** Whether a thread has waited in vain for a release of this hold's client, and that release is still pending. */
+    boolean isStoreStalled();
+
+    /** Calls {@link #isStoreStalled()}. False for an application's own implementation of {@link Hold}. */
+    static boolean isStoreStalled(Hold hold) {
+        return hold instanceof AwaitedRelease awaited && awaited.isStoreStalled();
+    }
+
     /** Calls {@link #releaseWithin}. An application's own implementation of {@link Hold} is only closed. */
     static void release(Hold hold) {
         if (hold instanceof AwaitedRelease awaited) {

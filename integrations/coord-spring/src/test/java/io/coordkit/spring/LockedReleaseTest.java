@@ -19,7 +19,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.stream.IntStream;
 import org.aopalliance.intercept.MethodInterceptor;
-import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -35,31 +35,32 @@ import reactor.core.scheduler.Schedulers;
 
 /** A {@link Locked} call waits for the store to free its lock, but for a second at most. */
 class LockedReleaseTest {
-    private static final CompletableFuture<Void> ACKNOWLEDGED = new CompletableFuture<>();
-    private static final LockedApplication application =
-            new LockedApplication(List.of(), Orders.class, SilentStore.class);
+    private final LockedApplication application = new LockedApplication(List.of(), Orders.class, SilentStore.class);
+    private final SilentStore store = application.bean(SilentStore.class);
 
-    @AfterAll
-    static void stop() {
-        ACKNOWLEDGED.complete(null);
+    @AfterEach
+    void stop() {
+        store.acknowledged.complete(null);
         application.close();
     }
 
-    /** Acknowledges no release until the tests have ended. */
+    /** Acknowledges no release until the test allows it. */
     static class SilentStore {
+        volatile CompletableFuture<Void> acknowledged = new CompletableFuture<>();
+
         @Bean
         LockClient locks() {
             LockBackend backend = (LockBackend) silent(MemoryLocks.create().backend(), LockBackend.class);
             return Locks.on(backend, LockOptions.DEFAULTS, LockRuntime.standard(CoordObserver.NONE));
         }
 
-        private static Object silent(Object target, Class<?> type) {
+        private Object silent(Object target, Class<?> type) {
             ProxyFactory proxy = new ProxyFactory(type, (MethodInterceptor) call -> {
                 Object result = call.proceed();
                 if (result instanceof Candidacy request) {
                     return silent(request, Candidacy.class);
                 }
-                return call.getMethod().getName().equals("abandon") ? ACKNOWLEDGED : result;
+                return call.getMethod().getName().equals("abandon") ? acknowledged : result;
             });
             proxy.setTarget(target);
             return proxy.getProxy();
@@ -79,6 +80,11 @@ class LockedReleaseTest {
 
         @Locked("#{#name}")
         public CompletableFuture<String> later(String name, CompletableFuture<String> work) {
+            return work;
+        }
+
+        @Locked(value = "#{#names}", each = true)
+        public CompletableFuture<String> each(List<String> names, CompletableFuture<String> work) {
             return work;
         }
 
@@ -116,6 +122,18 @@ class LockedReleaseTest {
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isGreaterThanOrEqualTo(Duration.ofSeconds(1));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"future", "mono", "each"})
+    void afterOneTimeout_noThreadWaits_untilTheStoreAnswers(String kind) {
+        Executor worker = end -> new Thread(end, "worker").start();
+        assertThat(threadOfCallback("first " + kind, worker)).isEqualTo("worker");
+        assertThat(threadOfCallback("second " + kind, worker)).isNotEqualTo("worker");
+
+        store.acknowledged.complete(null);
+        store.acknowledged = new CompletableFuture<>(); // an instant answer would keep any callback on its thread
+        assertThat(threadOfCallback("third " + kind, worker)).isEqualTo("worker");
+    }
+
     @Test
     void anEventLoop_doesNotWaitForTheRelease() {
         Scheduler loop = Schedulers.newSingle("loop");
@@ -135,12 +153,12 @@ class LockedReleaseTest {
     }
 
     /** Ends the work of a locked method on the executor, and returns the thread on which the caller's callback runs. */
-    private static String threadOfCallback(String kind, Executor executor) {
+    private String threadOfCallback(String kind, Executor executor) {
         Orders orders = application.bean(Orders.class);
         CompletableFuture<String> work = new CompletableFuture<>();
         CompletableFuture<String> result = kind.endsWith("mono")
                 ? orders.mono(kind, Mono.fromFuture(work)).flux().last().toFuture()
-                : orders.later(kind, work);
+                : kind.endsWith("each") ? orders.each(List.of(kind, kind + " too"), work) : orders.later(kind, work);
         CompletableFuture<String> thread =
                 result.thenApply(placed -> Thread.currentThread().getName());
         Patiently.await("the start of the work", MAX_WAIT, () -> work.getNumberOfDependents() > 0);

@@ -76,6 +76,10 @@ final class LockDriver implements LockEffects {
         return id;
     }
 
+    LockEngine client() {
+        return client;
+    }
+
     LockTiming timing() {
         return timing;
     }

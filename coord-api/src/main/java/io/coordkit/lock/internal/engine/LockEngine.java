@@ -57,6 +57,8 @@ public final class LockEngine {
     final RenewalWatchdog watchdog;
     final ExitHook exit;
     final ThreadLocks threadLocks = new ThreadLocks();
+    /** The latest release for which a thread has waited in vain. */
+    volatile CompletableFuture<?> overdueRelease = CompletableFuture.completedFuture(null);
 
     private final ConcurrentHashMap<String, LockDriver> shared = new ConcurrentHashMap<>();
     private final ConcurrentHashMap<LockId.Lock, SeparateRequests> separate = new ConcurrentHashMap<>();

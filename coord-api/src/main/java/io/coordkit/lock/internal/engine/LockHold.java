@@ -150,11 +150,17 @@ final class LockHold implements Hold, AwaitedRelease {
     @Override
     public void releaseWithin(Duration wait) {
         close();
+        CompletableFuture<Boolean> released = released();
         try {
-            var unused = Uninterruptibly.get(released(), wait);
-        } catch (ExecutionException | TimeoutException e) {
-            // The driver repeats the release, and logs its failures.
+            var unused = Uninterruptibly.get(released, wait);
+        } catch (ExecutionException | TimeoutException e) { // the driver repeats the release, and logs its failures
+            lock.client().overdueRelease = released;
         }
+    }
+
+    @Override
+    public boolean isStoreStalled() {
+        return !lock.client().overdueRelease.isDone();
     }
 
     @Override

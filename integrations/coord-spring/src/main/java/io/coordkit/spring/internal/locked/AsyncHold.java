@@ -57,11 +57,12 @@ final class AsyncHold implements AutoCloseable {
 
     /**
      * Closes the holds. The future completes when the store has freed the lock, or after a second. If possible, the
-     * current thread waits for that, so that the caller's callbacks see the thread-local values of the work.
+     * current thread waits for that, so that the caller's callbacks see the thread-local values of the work. While
+     * the store stalls, it does not: one thread may complete many futures, and would wait a second for each.
      */
     CompletableFuture<Void> release() {
         given.close();
-        if (!mayWait()) {
+        if (!mayWait() || AwaitedRelease.isStoreStalled(kept)) {
             return AwaitedRelease.releaseAsync(kept);
         }
         AwaitedRelease.release(kept);

@@ -87,6 +87,11 @@ final class HoldGroup implements Hold, AwaitedRelease {
     }
 
     @Override
+    public boolean isStoreStalled() {
+        return parts.stream().anyMatch(AwaitedRelease::isStoreStalled);
+    }
+
+    @Override
     public void close() {
         all.close();
     }
