@@ -178,17 +178,35 @@ public interface ApplicationFramework {
         /** Prevents the commit, also if the application's code catches this refusal. */
         void refuse(RuntimeException refusal);
 
-        /**
-         * Counts the statements that may have changed rows, from the first call of this method on. A rollback to a
-         * savepoint lowers the count.
-         */
-        int countWrites();
+        /** Whether {@link #refuse} has been called. */
+        boolean isRefused();
+
+        /** Begins to watch one attempt of a method that the framework may retry. A savepoint costs two round trips. */
+        Attempt beginAttempt(boolean withSavepoint);
 
         /** Whether this data source now leads to the transaction's database too. Borrows a connection. */
         boolean sharesDatabaseWith(DataSource other) throws SQLException;
 
         /** Borrows a connection that runs a check before each statement that would write to the transaction's database. */
         Connection borrowFrom(DataSource other, Runnable beforeWrite) throws SQLException;
+    }
+
+    /** One attempt of a method inside a {@link Transaction}. Its methods report no failure of the database. */
+    interface Attempt {
+        /** Call this after the method has returned. */
+        void succeeded();
+
+        /** Call this after the method has thrown. Its writes stay, because its caller may catch the exception. */
+        void failed();
+
+        /**
+         * Whether the failed attempt has left statements that may have changed rows. With a savepoint, also whether it has
+         * left PostgreSQL's transaction aborted.
+         */
+        boolean needsUndo();
+
+        /** Returns to the savepoint, if that undoes all statements of the failed attempt and no others. Returns whether. */
+        boolean undo();
     }
 
     /** The suspended transactions and sessions of a thread. */

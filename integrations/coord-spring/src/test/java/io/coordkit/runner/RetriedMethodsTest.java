@@ -33,13 +33,17 @@ class RetriedMethodsTest {
         public void run(Runnable attempt) {
             attempt.run();
         }
+
+        public void runOther(Runnable attempt) {
+            attempt.run();
+        }
     }
 
     private static Shop shop(Stack stack) {
         return shop(stack, Server.POSTGRESQL);
     }
 
-    private static Shop shop(Stack stack, Server server) {
+    static Shop shop(Stack stack, Server server) {
         return new Shop(stack, server, server.create(), "", Map.of(), pool -> pool, RetriedMethodsTest::addService);
     }
 
@@ -76,14 +80,16 @@ class RetriedMethodsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"JDBC", "JPA", "JPA_PREPARED"})
-    void eachPlace_runsAgain_onlyIfTheFailedAttemptHasWritten(Stack stack) throws Exception {
+    void eachPlace_runsAgain_onlyIfTheFailedAttemptHasLeftWrites(Stack stack) throws Exception {
         try (Shop shop = shop(stack)) {
+            boolean hasSavepoint = false;
             for (Place place : Place.values()) {
                 Cell writing = new Cell(shop, place);
                 assertThat(call(writing, connection -> shop.change(connection, writing.id()), connection -> {}))
                         .as("runs of %s", place)
-                        .isEqualTo(2);
+                        .isEqualTo(hasSavepoint && !stack.hasJpa() ? 1 : 2);
                 writing.assertEffects(1);
+                hasSavepoint = true;
 
                 Cell reading = writing.another();
                 assertThat(call(
@@ -131,7 +137,8 @@ class RetriedMethodsTest {
 
             Cell batched = cell.another();
             assertThat(call(batched, connection -> sql.batchUpdate(Shop.update(batched.id())), connection -> {}))
-                    .isEqualTo(2);
+                    .as("runs, now with a savepoint")
+                    .isOne();
             batched.assertEffects(1);
         }
     }

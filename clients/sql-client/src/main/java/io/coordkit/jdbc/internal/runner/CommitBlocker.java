@@ -15,6 +15,8 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.Statement;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -43,6 +45,8 @@ public final class CommitBlocker {
     private volatile @Nullable SQLException failure;
 
     final FailedCalls failedCalls = new FailedCalls();
+    /** The statements with rows that were added to their batch, and have not been sent. */
+    final Set<Statement> unsentBatches = ConcurrentHashMap.newKeySet();
 
     private volatile boolean allowsImplicitCommits;
     private volatile boolean mayHaveCommitted;

@@ -24,6 +24,8 @@ public final class LocalTransaction {
 
     private static final String IN_XA = "XAE07";
 
+    final MethodAttempts attempts;
+
     private final Statements sql;
     private final CommitBlocker blocker;
     private final RestrictedConnection shared;
@@ -64,6 +66,7 @@ public final class LocalTransaction {
             }
         });
         this.shared = new RestrictedConnection(sql.connection(), blocker, this, true);
+        this.attempts = new MethodAttempts(sql, blocker);
     }
 
     /** Returns the transaction that has lent this connection, also through further wrappers. */
@@ -249,6 +252,10 @@ public final class LocalTransaction {
     /** Remembers that the framework has refused a call of the application's code. */
     void refuse(RuntimeException reason) {
         refusal = reason;
+    }
+
+    boolean isRefused() {
+        return refusal != null;
     }
 
     void beforeCommit() throws SQLException {

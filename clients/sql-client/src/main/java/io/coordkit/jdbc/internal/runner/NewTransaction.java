@@ -260,12 +260,17 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     }
 
     @Override
-    public int countWrites() {
-        return local().blocker().countWrites();
+    public ApplicationFramework.Attempt beginAttempt(boolean withSavepoint) {
+        return local().attempts.begin(withSavepoint);
     }
 
     @Override
     public void refuse(RuntimeException refusal) {
         local().refuse(refusal);
+    }
+
+    @Override
+    public boolean isRefused() {
+        return local().isRefused();
     }
 }

@@ -41,6 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class RestrictedConnection {
     private static final Set<String> FORBIDDEN = Set.of("commit", "rollback", "setAutoCommit", "abort");
+    private static final Set<String> ENDS_BATCH = Set.of("executeBatch", "executeLargeBatch", "clearBatch");
     /** The types of objects that use a connection. Subtypes come before their supertypes. */
     private static final List<Class<?>> WRAPPED = List.of(
             CallableStatement.class, PreparedStatement.class, Statement.class, ResultSet.class, DatabaseMetaData.class);
@@ -279,6 +280,8 @@ public final class RestrictedConnection {
                 Object answer = call(method, arguments);
                 if (method.getName().equals("rollback")) {
                     keeper.failedCalls.returnedTo(Objects.requireNonNull(arguments)[0]);
+                } else if (method.getName().equals("releaseSavepoint")) {
+                    keeper.failedCalls.released(Objects.requireNonNull(arguments)[0]);
                 } else if (answer instanceof Savepoint) {
                     keeper.failedCalls.savepointSet(answer);
                 }
@@ -294,11 +297,18 @@ public final class RestrictedConnection {
             UserSql executed = sql == null ? prepared : sql;
             CommitBlocker.Call ofDriver = () -> call(method, arguments);
             CommitBlocker.Call checked = runs && watched ? () -> keeper.watched(ofDriver) : ofDriver;
-            Object answer = executed != null
-                            && target instanceof Statement statement
-                            && (runs || method.getName().equals("addBatch"))
-                    ? keeper.counted(executed, statement, checked)
-                    : checked.run();
+            Object answer;
+            if (!(target instanceof Statement statement)) {
+                answer = checked.run();
+            } else if (ENDS_BATCH.contains(method.getName())) { // its rows were counted when they were added
+                keeper.unsentBatches.remove(statement);
+                answer = checked.run();
+            } else if (executed != null && method.getName().equals("addBatch")) {
+                answer = keeper.counted(executed, statement, checked);
+                keeper.unsentBatches.add(statement);
+            } else {
+                answer = executed != null && runs ? keeper.counted(executed, statement, checked) : checked.run();
+            }
             if (runs && executed != null) {
                 keeper.failedCalls.executed(executed.sql);
             }
@@ -308,6 +318,7 @@ public final class RestrictedConnection {
         private @Nullable Object close(Method method, Object @Nullable [] arguments) throws Throwable {
             if (target instanceof Statement) {
                 open.remove(target);
+                keeper.unsentBatches.remove(target);
             }
             return call(method, arguments);
         }

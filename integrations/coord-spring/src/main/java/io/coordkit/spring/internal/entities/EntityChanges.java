@@ -3,28 +3,89 @@ package io.coordkit.spring.internal.entities;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.hibernate.FlushMode;
 import org.hibernate.LockMode;
 import org.hibernate.engine.spi.EntityEntry;
+import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.engine.spi.Status;
+import org.hibernate.persister.entity.EntityPersister;
 
 /**
- * Finds the changes that a piece of code has made in the sessions of its transaction, flushed or not. Looks only at the
- * entities that this code has loaded or persisted, so that the beginning takes constant time. Needs Hibernate and
- * {@code spring-orm}. Stateless.
+ * Finds the changes that a piece of code has made in the sessions of its transaction, flushed or not. Needs Hibernate
+ * and {@code spring-orm}. Stateless.
  */
 public final class EntityChanges {
     private EntityChanges() {}
 
-    /** Returns a check for the sessions among these resources of the current thread. */
+    /**
+     * Returns a check for the sessions among these resources of the current thread. It looks only at the entities that
+     * the code has loaded or persisted, so that the beginning takes constant time.
+     */
     public static BooleanSupplier fromNow(Collection<Object> resources) {
-        List<BooleanSupplier> checks = ViewSessions.among(resources).stream()
-                .filter(SessionImplementor::isTransactionInProgress)
-                .map(EntityChanges::fromNow)
-                .toList();
+        List<BooleanSupplier> checks =
+                inTransaction(resources).map(EntityChanges::fromNow).toList();
         return () -> checks.stream().anyMatch(BooleanSupplier::getAsBoolean);
+    }
+
+    /**
+     * Flushes the sessions among these resources. Returns a check for each, that it still matches the database after a
+     * return to a savepoint that is set now.
+     */
+    public static List<BooleanSupplier> flush(Collection<Object> resources) {
+        return inTransaction(resources).map(EntityChanges::flush).toList();
+    }
+
+    /** Whether a session among these resources has an unflushed change, or can only roll back. */
+    public static boolean isAnyDirty(Collection<Object> resources) {
+        return inTransaction(resources)
+                .anyMatch(session -> session.accessTransaction().getRollbackOnly()
+                        || EntityCopy.allOf(session).stream().anyMatch(EntityCopy::mayBeChanged));
+    }
+
+    private static Stream<SessionImplementor> inTransaction(Collection<Object> resources) {
+        return ViewSessions.among(resources).stream().filter(SessionImplementor::isTransactionInProgress);
+    }
+
+    private static BooleanSupplier flush(SessionImplementor session) {
+        PersistenceContext context = session.getPersistenceContextInternal();
+        // An entity listener may be the caller.
+        boolean isBusy = context.isFlushing() || context.getCascadeLevel() > 0 || !context.isLoadFinished();
+        if (!isBusy && session.getHibernateFlushMode() != FlushMode.MANUAL) {
+            session.flush();
+        }
+        int known = context.getNumberOfManagedEntities();
+        List<Object> before = stateOf(context, known);
+        return () -> before.equals(stateOf(context, known))
+                && Arrays.stream(context.reentrantSafeEntityEntries())
+                        .skip(known)
+                        .allMatch(loaded -> matchesRow(session, loaded.getKey(), loaded.getValue()));
+    }
+
+    /** Hibernate replaces the loaded state or the snapshot when it reads or writes the rows. Both compare by identity. */
+    private static List<Object> stateOf(PersistenceContext context, int entities) {
+        Set<Object> snapshots = EntityCopy.identitySet();
+        context.forEachCollectionEntry((collection, entry) -> snapshots.add(entry.getSnapshot()), false);
+        snapshots.remove(null);
+        var entries = Arrays.stream(context.reentrantSafeEntityEntries())
+                .limit(entities)
+                .map(Map.Entry::getValue)
+                .map(each ->
+                        Arrays.asList(each.getLoadedState(), each.getVersion(), each.getStatus(), each.getLockMode()));
+        return List.of(snapshots, entries.toList());
+    }
+
+    /** The entity may have been loaded from a write that is now undone. PostgreSQL has also freed the lock of its row. */
+    private static boolean matchesRow(SessionImplementor session, Object entity, EntityEntry entry) {
+        EntityPersister type = entry.getPersister();
+        Object[] row = type.getDatabaseSnapshot(entry.getId(), session);
+        return row != null
+                && type.findModified(row, type.getValues(entity), entity, session) == null
+                && !entry.getLockMode().greaterThan(LockMode.READ);
     }
 
     private static BooleanSupplier fromNow(SessionImplementor session) {

@@ -1,10 +1,17 @@
 package io.coordkit.spring.internal.transaction;
 
-import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.framework.ApplicationFramework.Attempt;
+import io.coordkit.internal.framework.ApplicationFramework.Transaction;
 import io.coordkit.internal.logging.Throttle;
 import io.coordkit.spring.internal.entities.EntityChanges;
+import java.io.Serializable;
 import java.sql.SQLTransactionRollbackException;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentHashMap.KeySetView;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
@@ -17,13 +24,15 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.util.ClassUtils;
 
 /**
- * Prevents the commit of Coordkit's transaction if advice, such as {@code @Retryable}, calls a method again that has
- * written and failed. Both attempts would commit. The transaction fails with a conflict instead, so all its code runs
- * again. The attempts themselves run as usual, and their final exception passes unchanged. Thread-safe.
+ * Keeps the writes of a failed attempt out of Coordkit's transaction if advice, such as {@code @Retryable}, calls its
+ * method again. The transaction fails with a conflict, so all its code runs again. From then on, a flush and a savepoint
+ * precede that method, and a retry returns to the savepoint if that undoes the whole attempt. The attempts themselves
+ * run as usual, and their final exception passes unchanged. Thread-safe.
  *
  * <p>A saga's step can be a reference to any bean's method. So each existing proxy gets an innermost interceptor, which
  * knows no library for retries. It creates no proxy, and skips frozen ones.
@@ -33,13 +42,14 @@ public final class RetriedMethods implements BeanPostProcessor, SmartInitializin
     private static final Throttle.PerKey WARNINGS = new Throttle.PerKey(System::nanoTime);
 
     private final ConfigurableListableBeanFactory beans;
+    private final Attempts attempts = new Attempts();
 
     public RetriedMethods(ConfigurableListableBeanFactory beans) {
         this.beans = beans;
     }
 
     /** Watches the calls of this thread during the work of the transaction. */
-    static void watch(BoundResources duringWork, ApplicationFramework.Transaction transaction) {
+    static void watch(BoundResources duringWork, Transaction transaction) {
         duringWork.replace(RetriedMethods.class, transaction);
     }
 
@@ -58,66 +68,125 @@ public final class RetriedMethods implements BeanPostProcessor, SmartInitializin
         }
     }
 
-    private static void intercept(@Nullable Object bean) {
+    private void intercept(@Nullable Object bean) {
         if (bean instanceof Advised proxy && AopUtils.isAopProxy(bean)) {
-            if (!proxy.isFrozen() && proxy.getAdvisorCount() > 0 && proxy.indexOf(Attempts.INTERCEPTOR) < 0) {
-                proxy.addAdvice(Attempts.INTERCEPTOR);
+            if (!proxy.isFrozen()
+                    && proxy.getAdvisorCount() > 0
+                    && Stream.of(proxy.getAdvisors()).noneMatch(each -> each.getAdvice() instanceof Attempts)) {
+                proxy.addAdvice(attempts);
             }
             intercept(AopProxyUtils.getSingletonTarget(bean));
         }
     }
 
-    /** Is an enum, so that proxies stay serializable. The attempts of one call share its user attributes. */
-    private enum Attempts implements MethodInterceptor {
-        INTERCEPTOR;
-
+    /** Proxies must stay serializable. The attempts of one call share its user attributes. */
+    private static final class Attempts implements MethodInterceptor, Serializable {
+        private static final long serialVersionUID = 1;
         private static final String FAILED = FailedAttempt.class.getName();
+
+        /** The methods that have caused a conflict. All others are spared the early flush, and the round trips. */
+        private final KeySetView<String, Boolean> retried = ConcurrentHashMap.newKeySet();
 
         @Override
         public @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
             if (!(TransactionSynchronizationManager.getResource(RetriedMethods.class)
-                            instanceof ApplicationFramework.Transaction transaction)
+                            instanceof Transaction transaction)
                     || !(invocation instanceof ProxyMethodInvocation call)) {
                 return invocation.proceed();
             }
-            int writes = transaction.countWrites();
-            if (call.getUserAttribute(FAILED) instanceof FailedAttempt failed
-                    && failed.transaction().equals(transaction)
-                    && failed.hasLeftWrites(writes)) {
-                transaction.refuse(conflict(call, failed.failure()));
-            }
-            BooleanSupplier changesEntities = OuterTransactions.HAS_HIBERNATE
-                    ? EntityChanges.fromNow(
-                            TransactionSynchronizationManager.getResourceMap().values())
-                    : () -> false;
+            Flushed flushed;
             try {
-                return call.proceed();
-            } catch (Throwable e) { // is only noted
-                boolean hasWritten = transaction.countWrites() > writes;
-                call.setUserAttribute(FAILED, new FailedAttempt(transaction, e, writes, hasWritten, changesEntities));
+                if (call.getUserAttribute(FAILED) instanceof FailedAttempt failed
+                        && failed.transaction().equals(transaction)
+                        && !failed.tryUndo()) {
+                    retried.add(key(call));
+                    transaction.refuse(conflict(call, failed.failure()));
+                }
+                // After a refusal, a flush could fail on the half-built entities of an attempt, and prevent the rerun.
+                flushed = !retried.isEmpty() && !transaction.isRefused() && retried.contains(key(call))
+                        ? Flushed.now()
+                        : null;
+            } catch (RuntimeException e) { // is no failure of the method, so its retry or fallback must not hide it
+                transaction.refuse(e);
                 throw e;
             }
+            Attempt attempt = transaction.beginAttempt(flushed != null);
+            BooleanSupplier changesEntities =
+                    OuterTransactions.HAS_HIBERNATE ? EntityChanges.fromNow(resources()) : () -> false;
+            Object result;
+            try {
+                result = call.proceed();
+            } catch (Throwable e) { // is only noted
+                attempt.failed();
+                call.setUserAttribute(FAILED, new FailedAttempt(transaction, e, attempt, changesEntities, flushed));
+                throw e;
+            }
+            attempt.succeeded();
+            return result;
+        }
+
+        /** Many beans share the methods of an interface such as {@code CrudRepository}. */
+        private static String key(ProxyMethodInvocation call) {
+            return call.getProxy().getClass().getName() + " " + call.getMethod();
         }
     }
 
-    private record FailedAttempt(
-            ApplicationFramework.Transaction transaction,
-            Throwable failure,
-            int writesBefore,
-            boolean hasWritten,
-            BooleanSupplier changesEntities) {
+    private static Collection<Object> resources() {
+        return TransactionSynchronizationManager.getResourceMap().values();
+    }
 
-        /** Advice between the retry and the method may have rolled back to a savepoint, as {@code NESTED} does. */
-        boolean hasLeftWrites(int writesNow) {
-            return (hasWritten && writesNow > writesBefore) || changesEntities.getAsBoolean();
+    /** @param flushed null if no flush and no savepoint have preceded the attempt */
+    private record FailedAttempt(
+            Transaction transaction,
+            Throwable failure,
+            Attempt attempt,
+            BooleanSupplier changesEntities,
+            @Nullable Flushed flushed) {
+
+        /** Returns false if only a rerun of the transaction helps. */
+        boolean tryUndo() {
+            if (changesEntities.getAsBoolean() || (flushed != null && flushed.isSpoilt())) {
+                return false;
+            }
+            return !attempt.needsUndo() || (flushed != null && attempt.undo() && flushed.matchesDatabase());
+        }
+    }
+
+    /** What a savepoint does not restore, as it was after the flush. */
+    private record Flushed(List<BooleanSupplier> sessions, int callbacks) {
+        static Flushed now() {
+            return new Flushed(
+                    OuterTransactions.HAS_HIBERNATE ? EntityChanges.flush(resources()) : List.of(), countCallbacks());
+        }
+
+        /** Each event adds a callback. */
+        private static int countCallbacks() {
+            return TransactionSynchronizationManager.isSynchronizationActive()
+                    ? TransactionSynchronizationManager.getSynchronizations().size()
+                    : 0;
+        }
+
+        boolean isSpoilt() {
+            return countCallbacks() != callbacks
+                    || resources().stream()
+                            .anyMatch(each -> each instanceof ConnectionHolder held && held.isRollbackOnly())
+                    || (!sessions.isEmpty() && EntityChanges.isAnyDirty(resources()));
+        }
+
+        /** Only Hibernate's sessions can be checked. That of MyBatis, for example, may have cached an undone row. */
+        boolean matchesDatabase() {
+            long all = resources().stream()
+                    .filter(each -> OuterTransactions.isInTransaction(each) && !(each instanceof ConnectionHolder))
+                    .count();
+            return all == sessions.size() && sessions.stream().allMatch(BooleanSupplier::getAsBoolean);
         }
     }
 
     private static RuntimeException conflict(MethodInvocation call, Throwable failure) {
         String method = ClassUtils.getQualifiedMethodName(call.getMethod());
         String reason = "The method " + method + " has written, failed, and was retried inside Coordkit's transaction."
-                + " Both attempts would commit, so the transaction is rolled back. Put the retry on a method that"
-                + " does not write";
+                + " Both attempts would commit, so the transaction is rolled back. From now on, a savepoint precedes"
+                + " that method. If this happens again, put the retry on a method that does not write";
         if (WARNINGS.tryPass(method)) {
             log.warn(reason, failure);
         }
