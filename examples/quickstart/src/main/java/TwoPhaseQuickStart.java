@@ -1,5 +1,4 @@
 import io.coordkit.Coordkit;
-import java.time.Duration;
 import org.jdbi.v3.core.Jdbi;
 import org.postgresql.ds.PGSimpleDataSource;
 
@@ -22,7 +21,6 @@ public class TwoPhaseQuickStart {
                 tx.connection("south").createStatement().execute("UPDATE account SET balance = balance + 70");
                 return "moved 70";
             }));
-            kit.awaitIdle(Duration.ofMinutes(1)); // the databases commit in the background
         }
         System.out.println("North has " + balance(NORTH) + ", south has " + balance(SOUTH));
     }

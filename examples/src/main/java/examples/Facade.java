@@ -48,7 +48,7 @@ public class Facade {
             System.out.println("Order " + order + ", event " + event);
             System.out.println(sell(kit, order));
             System.out.println(transfer(kit));
-            kit.awaitIdle(Duration.ofMinutes(1)); // the second phases run in the background
+            kit.awaitIdle(Duration.ofMinutes(1)); // TCC's confirms run in the background
         }
         print(dataSource, "item");
         print(north, "account");

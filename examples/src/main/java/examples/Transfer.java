@@ -9,7 +9,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 
@@ -32,13 +31,11 @@ public class Transfer {
 
     private static void transfer(TwoPhase twoPhase, String gid, int amount) throws InterruptedException {
         try {
-            Outcome<Integer> outcome = twoPhase.begin(gid)
-                    .awaitPhase2(Duration.ofSeconds(10)) // only because this program shows the balances afterwards
-                    .run(tx -> {
-                        add(tx.connection("south"), amount);
-                        add(tx.connection("north"), -amount);
-                        return amount;
-                    });
+            Outcome<Integer> outcome = twoPhase.begin(gid).run(tx -> {
+                add(tx.connection("south"), amount);
+                add(tx.connection("north"), -amount);
+                return amount;
+            });
             System.out.println(outcome);
         } catch (TxnException e) { // the cause is the SQLException
             System.out.println(gid + " is rolled back in both databases");

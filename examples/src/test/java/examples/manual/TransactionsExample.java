@@ -14,7 +14,9 @@ import io.coordkit.txn.grpc.GrpcServices;
 import io.coordkit.txn.tcc.TccSteps;
 import io.grpc.Channel;
 import io.grpc.ServerBuilder;
+import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -111,6 +113,26 @@ final class TransactionsExample {
         if (outcome instanceof Outcome.Aborted<String> aborted) {
             System.out.println("Not sold: " + aborted.reason());
         }
+        return outcome;
+    }
+
+    /** The application's table of orders. */
+    interface Orders {
+        void insert(Connection connection, long id, String requestId) throws SQLException;
+
+        long idOf(String requestId) throws SQLException;
+    }
+
+    static Outcome<Long> order(Coordkit shop, Orders orders, String requestId, Line line) throws InterruptedException {
+        Outcome<Long> outcome = shop.tcc()
+                .begin(requestId)
+                .runOrLoad(
+                        tx -> {
+                            tx.enlist(STOCK, line);
+                            return shop.ids("order").next();
+                        },
+                        (connection, id) -> orders.insert(connection, id, requestId), // local work, if you have any
+                        () -> orders.idOf(requestId));
         return outcome;
     }
 

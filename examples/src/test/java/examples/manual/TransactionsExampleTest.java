@@ -24,12 +24,14 @@ import io.grpc.Server;
 import io.grpc.ServerBuilder;
 import io.grpc.netty.NettyServerBuilder;
 import java.net.InetSocketAddress;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
@@ -67,6 +69,31 @@ class TransactionsExampleTest {
             Outcome<String> outcome =
                     shop.tcc().begin("empty").timeout(LONG_ENOUGH).run(tx -> tx.enlist(STOCK, line(1)));
             assertThat(reason(outcome)).contains("Not enough of 4711");
+        }
+    }
+
+    @Test
+    void aRetry_returnsTheFirstOrder() throws Exception {
+        Jdbi.create(inventoryDb)
+                .useHandle(db -> db.execute(
+                        "CREATE TABLE stock (sku VARCHAR(20), available INT, reserved INT) AS VALUES ('4711', 5, 0)"));
+        Map<String, Long> saved = new ConcurrentHashMap<>();
+        TransactionsExample.Orders orders = new TransactionsExample.Orders() {
+            @Override
+            public void insert(Connection connection, long id, String requestId) {
+                saved.put(requestId, id);
+            }
+
+            @Override
+            public long idOf(String requestId) {
+                return saved.getOrDefault(requestId, 0L);
+            }
+        };
+        try (Coordkit shop = TransactionsExample.open(inventoryDb)) {
+            for (int run = 0; run < 2; run++) {
+                assertThat(TransactionsExample.order(shop, orders, "request-1", line(1)))
+                        .isEqualTo(new Outcome.Committed<>("request-1", 1L));
+            }
         }
     }
 

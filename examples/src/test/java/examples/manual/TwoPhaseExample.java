@@ -2,6 +2,7 @@ package examples.manual;
 
 import examples.manual.TransactionsExample.Line;
 import io.coordkit.Coordkit;
+import io.coordkit.lock.Hold;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
@@ -13,8 +14,10 @@ import io.coordkit.txn.twophase.XaParticipant;
 import io.coordkit.txn.twophase.XaStep;
 import io.grpc.Channel;
 import java.sql.PreparedStatement;
+import java.time.Duration;
 import javax.sql.DataSource;
 import javax.sql.XADataSource;
+import org.jdbi.v3.core.Handle;
 
 /** The examples of docs/guides/two-phase-commit.md. */
 final class TwoPhaseExample {
@@ -43,6 +46,19 @@ final class TwoPhaseExample {
             return 1L;
         });
         return outcome;
+    }
+
+    static Outcome<Integer> halve(Coordkit kit, String gid) throws InterruptedException {
+        try (Hold hold = kit.locks().mutex("sku:4711").acquire(Duration.ofSeconds(10))) {
+            return kit.twoPhase().begin(gid).run(tx -> {
+                Handle db = XaDatabase.jdbi(tx, "stock").open();
+                String read = "SELECT available FROM stock WHERE sku = '4711' FOR UPDATE";
+                int left = db.select(read).mapTo(Integer.class).one() / 2;
+                db.execute("UPDATE stock SET available = ? WHERE sku = '4711'", left);
+                hold.check();
+                return left;
+            });
+        }
     }
 
     static XaParticipant<Line> participant(XADataSource stockDb, Channel toShop, Access access) {

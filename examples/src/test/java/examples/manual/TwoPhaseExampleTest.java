@@ -16,12 +16,10 @@ import io.coordkit.txn.tcc.TccSteps;
 import io.coordkit.txn.twophase.XaParticipant;
 import io.grpc.ManagedChannel;
 import io.grpc.netty.NettyChannelBuilder;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.Queue;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.locks.LockSupport;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
@@ -46,13 +44,12 @@ class TwoPhaseExampleTest {
             stock.execute("CREATE TABLE stock (sku VARCHAR(20) PRIMARY KEY, available INT)");
             stock.execute("INSERT INTO stock VALUES ('4711', 5)");
             assertThat(TwoPhaseExample.run(kit)).isEqualTo(new Outcome.Committed<>("order-1", 1L));
-            while (!kit.twoPhase().outcome("order-1").orElseThrow().state().isFinished()) {
-                LockSupport.parkNanos(Duration.ofMillis(10).toNanos());
-            }
             assertThat(stock.select("SELECT available FROM stock")
                             .mapTo(Integer.class)
                             .one())
                     .isEqualTo(3);
+            assertThat(TwoPhaseExample.halve(kit, "sale-1").orElseThrow()).isEqualTo(1);
+            assertThat(TwoPhaseExample.halve(kit, "sale-2").orElseThrow()).isZero();
         }
     }
 

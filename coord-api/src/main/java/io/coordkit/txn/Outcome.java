@@ -33,7 +33,8 @@ public sealed interface Outcome<T> {
      * The transaction is committed, and the decision is durable. Every branch has been confirmed or will be.
      *
      * @param value what the body returned in this run, even if an earlier run had already committed the gid. Null if
-     *     an earlier run had committed a two-phase commit, and the body failed in this run
+     *     an earlier run had committed a two-phase commit, and the body failed in this run. With {@code runOrLoad}, a
+     *     retry has the loaded value instead
      */
     record Committed<T>(String gid, T value) implements Outcome<T> {}
 
@@ -60,16 +61,17 @@ public sealed interface Outcome<T> {
      * either committed or aborted, and all its branches will follow that decision. Ask {@link TxnService#outcome}
      * later.
      *
-     * <p>Two more cases have this outcome. In both, the gid was already committed before this run:
+     * <p>Three more cases have this outcome. In all, the gid is committed, usually by an earlier run:
      *
      * <ul>
      *   <li>This run uses {@link TccTransaction#call}, and it fails or calls a branch that the committed run did not
      *       have. This run then has no value to return.
+     *   <li>{@code runOrLoad} cannot load the stored value.
      *   <li>The gid was used for other work. Coordkit notices this if one transaction is TCC and the other a two-phase
      *       commit. It also notices if both have branches, but no participant in common.
      * </ul>
      *
-     * <p>In the second case, {@link TxnService#outcome} describes the other work, and not this run.
+     * <p>In the last case, {@link TxnService#outcome} describes the other work, and not this run.
      */
     record Unknown<T>(String gid, Throwable cause) implements Outcome<T> {}
 }

@@ -1,6 +1,7 @@
 package io.coordkit.txn;
 
 import java.time.Duration;
+import java.util.concurrent.Callable;
 
 /**
  * The coordinator of distributed transactions with TCC (Try-Confirm-Cancel). Each participant first reserves what it
@@ -37,10 +38,11 @@ public interface Tcc extends TxnService {
 
         /**
          * Makes {@code run} wait after the decision until every branch has acknowledged it, or until the given time is
-         * over. Use this if the caller must read what the transaction wrote. The outcome is the same with or without
-         * the wait. By default, {@code run} does not wait.
+         * over. Use this if the caller must read what the transaction wrote, or holds a lock that must cover the confirms.
+         * The outcome is the same with or without the wait. By default, {@code run} does not wait, unless
+         * {@code coordkit.tcc.await-phase2} is set.
          *
-         * @param maxWait the longest wait, 1 ms to 1 hour
+         * @param maxWait the longest wait, up to 1 hour; zero for no wait
          */
         TccCall awaitPhase2(Duration maxWait);
 
@@ -55,7 +57,8 @@ public interface Tcc extends TxnService {
          *
          * <p>If an earlier run with the same transaction ID ({@code gid}) is already decided, the result is that
          * decision. Branches that have taken effect do not take effect again. Branches that the earlier run did not
-         * enlist take no effect.
+         * enlist take no effect. The value of an {@link Outcome.Committed} is that of this body. For the first run's value,
+         * use {@link #runOrLoad(TccBody, Callable)}.
          *
          * @throws LogUnavailableException if the log has not answered for the length of the coordinator's lease. No
          *     participant was called, and the gid can be run again
@@ -81,6 +84,28 @@ public interface Tcc extends TxnService {
          *     inside the body of another transaction, because that outer transaction is decided later
          */
         <T> Outcome<T> run(TccBody<T> body, LocalWork<T> work) throws InterruptedException;
+
+        /**
+         * Does the same as {@link #run(TccBody)}, but a retry of a committed gid returns the first run's result, which
+         * {@code stored} loads from your tables. Use this if each run of the body returns another value, such as a new
+         * order ID.
+         *
+         * <p>{@code stored} runs on this thread whenever this run cannot prove that it has made the commit, so rarely
+         * after a first run too. It runs when all branches have committed. This method waits for that until the
+         * transaction's timeout, but for at least 1 s. If the wait ends or {@code stored} throws an exception, the outcome
+         * is {@link Outcome.Unknown}. A call that joins an outer transaction ignores {@code stored}.
+         *
+         * @throws UnsupportedOperationException if this is an implementation of your own that does not override it
+         */
+        default <T> Outcome<T> runOrLoad(TccBody<T> body, Callable<T> stored) throws InterruptedException {
+            throw new UnsupportedOperationException(getClass().getName() + " cannot load a stored result");
+        }
+
+        /** Combines {@link #run(TccBody, LocalWork)} and {@link #runOrLoad(TccBody, Callable)}. */
+        default <T> Outcome<T> runOrLoad(TccBody<T> body, LocalWork<T> work, Callable<T> stored)
+                throws InterruptedException {
+            throw new UnsupportedOperationException(getClass().getName() + " cannot load a stored result");
+        }
     }
 
     /**

@@ -3,6 +3,7 @@ package io.coordkit.txn;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.Callable;
 
 /**
  * The coordinator of distributed transactions with two-phase commit (2PC, XA). The body of a transaction writes to
@@ -49,10 +50,11 @@ public interface TwoPhase extends TxnService {
 
         /**
          * Makes {@code run} wait after the decision until every branch has acknowledged it, or until the given time is
-         * over. Use this if the caller must read what the transaction wrote. The outcome is the same with or without
-         * the wait. By default, {@code run} does not wait.
+         * over. Use this if the caller must read what an enlisted participant wrote. It replaces the default wait for the
+         * transaction's own databases, and {@code coordkit.two-phase.await-phase2}. The outcome is the same with or
+         * without a wait.
          *
-         * @param maxWait the longest wait, 1 ms to 1 hour
+         * @param maxWait the longest wait, up to 1 hour; zero to return as soon as the decision is durable
          */
         TwoPhaseCall awaitPhase2(Duration maxWait);
 
@@ -87,8 +89,13 @@ public interface TwoPhase extends TxnService {
 
         /**
          * Runs {@code body}, which writes to databases and enlists remote participants. Then all branches prepare (in
-         * parallel, unless {@link #prepareInOrder} was called), the coordinator decides, and this method returns as
-         * soon as the decision is durable.
+         * parallel, unless {@link #prepareInOrder} was called), and the coordinator decides.
+         *
+         * <p>After a commit, this method returns when each of the transaction's own databases has answered its first
+         * commit attempt, so the caller sees its writes. It waits until the timeout at most, but allows at least 1 s. If an
+         * attempt fails or the time is over, the outcome is still {@link Outcome.Committed}, and Coordkit logs a warning
+         * and retries the commit. An interrupt ends the wait, and the thread stays interrupted. Enlisted participants are
+         * not awaited; see {@link #awaitPhase2}.
          *
          * <p>If this method is called inside the body of another transaction, on the same thread and coordinator, it
          * joins that outer transaction. The result is then {@link Outcome.Joined}. If this inner body fails, the outer
@@ -97,7 +104,8 @@ public interface TwoPhase extends TxnService {
          *
          * <p>If an earlier run with the same transaction ID ({@code gid}) is already decided, the writes of this body
          * are rolled back, and the result is the earlier decision. This also holds if this body fails, for example on a
-         * duplicate key. The value of an {@link Outcome.Committed} is then null.
+         * duplicate key. The value of an {@link Outcome.Committed} is that of this body, or null if it has failed. For
+         * the first run's value, use {@link #runOrLoad(TwoPhaseBody, Callable)}.
          *
          * @throws TxnException if the body failed with a checked exception, which is the cause. An unchecked exception
          *     is thrown as it is. In both cases, everything that this run has written is rolled back
@@ -129,6 +137,28 @@ public interface TwoPhase extends TxnService {
          *     inside the body of another transaction, because that outer transaction is decided later
          */
         <T> Outcome<T> run(TwoPhaseBody<T> body, LocalWork<T> work) throws InterruptedException;
+
+        /**
+         * Does the same as {@link #run(TwoPhaseBody)}, but a retry of a committed gid returns the first run's result, which
+         * {@code stored} loads from your tables. Use this if each run of the body returns another value, such as a new
+         * order ID.
+         *
+         * <p>{@code stored} runs on this thread whenever this run cannot prove that it has made the commit, so rarely
+         * after a first run too. It runs when all branches have committed. This method waits for that until the
+         * transaction's timeout, but for at least 1 s. If the wait ends or {@code stored} throws an exception, the outcome
+         * is {@link Outcome.Unknown}. A call that joins an outer transaction ignores {@code stored}.
+         *
+         * @throws UnsupportedOperationException if this is an implementation of your own that does not override it
+         */
+        default <T> Outcome<T> runOrLoad(TwoPhaseBody<T> body, Callable<T> stored) throws InterruptedException {
+            throw new UnsupportedOperationException(getClass().getName() + " cannot load a stored result");
+        }
+
+        /** Combines {@link #run(TwoPhaseBody, LocalWork)} and {@link #runOrLoad(TwoPhaseBody, Callable)}. */
+        default <T> Outcome<T> runOrLoad(TwoPhaseBody<T> body, LocalWork<T> work, Callable<T> stored)
+                throws InterruptedException {
+            throw new UnsupportedOperationException(getClass().getName() + " cannot load a stored result");
+        }
     }
 
     /** The body of a transaction. If the body throws an exception, everything is rolled back. */

@@ -80,8 +80,11 @@ public final class SettingTable {
     }
 
     Draft<Duration> duration(String key, String byDefault, String least, @Nullable String most) {
+        return duration(key, least, most).byDefault(byDefault);
+    }
+
+    Draft<Duration> duration(String key, String least, @Nullable String most) {
         return new Draft<>(key, "duration", Settings::duration)
-                .byDefault(byDefault)
                 .limits(parsed(least), most == null ? null : parsed(most))
                 .range("`" + least + (most == null ? "` or longer" : "` to `" + most + "`"));
     }

@@ -57,6 +57,11 @@ public final class TccSetting {
     public static final Setting<Duration> LOG_TIMEOUT = TABLE.duration("log-timeout", "30s", "10ms", "10m")
             .help("The timeout of calls to the transaction log. A caller may get its outcome this much later than the"
                     + " transaction's own timeout.");
+    public static final Setting<Duration> AWAIT_PHASE2 = TABLE.duration("await-phase2", "0s", "1h")
+            .unset("only two-phase commit waits, for its own databases")
+            .help("How long `run` waits after the decision until [all branches have"
+                    + " acknowledged](transactions.md#the-wait-for-the-second-phase), unless the call sets `awaitPhase2`."
+                    + " With `0s`, it waits for nothing.");
     public static final Setting<Boolean> OWN_WRITES_AS_CALLER = TABLE.flag("own-writes-as-caller", true)
             .help("Whether [local work](your-code.md#local-work) runs on the caller's thread. With `false`, it runs"
                     + " on a coordinator thread, without the caller's tenant and user.");

@@ -13,6 +13,7 @@ import io.coordkit.txn.spi.InquiryEndpoint;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 
 /**
  * Rolls back the Spring transaction around a TCC transaction that is aborted, or whose outcome is unknown. So the
@@ -59,6 +60,17 @@ record TransactionalTcc(Tcc tcc, OpenInView view) implements Tcc {
         @Override
         public <T> Outcome<T> run(TccBody<T> body, LocalWork<T> work) throws InterruptedException {
             return inCallerTransaction(() -> call.run(view.around(body), work));
+        }
+
+        @Override
+        public <T> Outcome<T> runOrLoad(TccBody<T> body, Callable<T> stored) throws InterruptedException {
+            return inCallerTransaction(() -> call.runOrLoad(view.around(body), stored));
+        }
+
+        @Override
+        public <T> Outcome<T> runOrLoad(TccBody<T> body, LocalWork<T> work, Callable<T> stored)
+                throws InterruptedException {
+            return inCallerTransaction(() -> call.runOrLoad(view.around(body), work, stored));
         }
 
         private <T> Outcome<T> inCallerTransaction(TypedRun<T> run) throws InterruptedException {

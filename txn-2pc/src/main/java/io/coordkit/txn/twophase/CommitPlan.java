@@ -1,7 +1,6 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.txn.Outcome;
-import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.coordinator.internal.BegunRun;
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
 import io.coordkit.txn.coordinator.internal.DecisionWriter;
@@ -28,14 +27,18 @@ sealed interface CommitPlan<T> {
     record OnePhase<T>(OnePhaseCommit commit, OpenDatabase database, XaBranch branch) implements CommitPlan<T> {
         @Override
         public BegunRun<T> begin(XaTransaction tx, CoordinatorEngine coordinator) {
-            CompletableFuture<TxnStatus> decision = database.work(() -> commit.commit(database, branch, coordinator))
+            CompletableFuture<OnePhaseCommit.Result> decision = database.work(
+                            () -> commit.commit(database, branch, coordinator))
                     .toCompletableFuture();
             return value -> {
-                Outcome<T> outcome = coordinator.alone(tx.gid(), tx.start(), value, decision);
+                Outcome<T> outcome = coordinator.alone(
+                        tx.gid(), tx.start(), value.ofBody(), decision.thenApply(OnePhaseCommit.Result::status));
                 if (!decision.isDone()) {
                     tx.expire(); // the timeout has passed, but its timer may be late
                 }
-                return outcome;
+                return outcome instanceof Outcome.Committed && !decision.join().isOwn()
+                        ? coordinator.answer(decision.join().status(), tx.start(), value)
+                        : outcome;
             };
         }
     }

@@ -66,6 +66,9 @@ final class OnePhaseCommit {
         return ready;
     }
 
+    /** @param isOwn whether the database has confirmed the commit of this very run */
+    record Result(TxnStatus status, boolean isOwn) {}
+
     /**
      * Commits the only branch of a transaction together with the decision.
      *
@@ -73,7 +76,7 @@ final class OnePhaseCommit {
      * @return the transaction's outcome, from this commit or from an earlier run
      * @throws TxnException if the outcome is unknown
      */
-    TxnStatus commit(OpenDatabase database, XaBranch branch, CoordinatorEngine coordinator) {
+    Result commit(OpenDatabase database, XaBranch branch, CoordinatorEngine coordinator) {
         String gid = branch.xid().gid();
         String reason = "it was decided before";
         countRow(database);
@@ -81,7 +84,8 @@ final class OnePhaseCommit {
             branch.finishBody(); // the transaction's body must not write after the outcome
             if (of(database).commit(branch.session(), gid)) {
                 database.commitOnePhase(branch);
-                return new TxnStatus(gid, TxnState.COMMITTED, "", branch.xid().deadline(), false, "");
+                return new Result(
+                        new TxnStatus(gid, TxnState.COMMITTED, "", branch.xid().deadline(), false, ""), true);
             }
             database.forget(branch);
         } catch (SQLException | XAException | RuntimeException e) {
@@ -95,6 +99,11 @@ final class OnePhaseCommit {
                     database.name(),
                     XaErrors.reason(e));
         }
+        return new Result(standingOutcome(database, gid, reason, coordinator), false);
+    }
+
+    /** Returns the outcome after this run's commit has failed, or has met an earlier outcome. */
+    private TxnStatus standingOutcome(OpenDatabase database, String gid, String reason, CoordinatorEngine coordinator) {
         TxnStatus here = abort(database, gid, reason);
         // An abort here only means that this database has not committed alone. The log may contain a decision.
         if (here.state().isCommit()) {

@@ -14,6 +14,7 @@ import io.coordkit.txn.coordinator.internal.BegunRun;
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
 import io.coordkit.txn.coordinator.internal.DecisionWriter;
 import io.coordkit.txn.coordinator.internal.PrepareOrder;
+import io.coordkit.txn.coordinator.internal.RunValue;
 import io.coordkit.txn.coordinator.internal.TxnStart;
 import io.coordkit.txn.coordinator.internal.TxnTerms;
 import io.coordkit.txn.internal.OtherWorkException;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -45,7 +47,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
     private final Scheduler scheduler;
     private final ThreadLocal<XaTransaction> current;
     private final AtomicInteger serial;
-    private TxnTerms terms = TxnTerms.DEFAULTS.withOrder(new PrepareOrder(this::isEnlisted, false));
+    private TxnTerms terms;
 
     /**
      * @param current the transaction whose body runs on this thread
@@ -67,6 +69,9 @@ final class TwoPhaseRun implements TwoPhaseCall {
         this.scheduler = scheduler;
         this.current = current;
         this.serial = serial;
+        this.terms = coordinator.configured(TxnTerms.DEFAULTS
+                .withOrder(new PrepareOrder(this::isEnlisted, false))
+                .awaiting(branch -> !isEnlisted(branch)));
     }
 
     @Override
@@ -99,26 +104,42 @@ final class TwoPhaseRun implements TwoPhaseCall {
 
     @Override
     public <T> Outcome<T> run(TwoPhaseBody<T> body) throws InterruptedException {
-        XaTransaction outer = current.get();
-        if (outer != null) {
-            return new Outcome.Joined<>(outer.gid(), join(body, outer));
-        }
-        return begin(body, null);
+        return joinOrBegin(body, null, null);
     }
 
     @Override
     public <T> Outcome<T> run(TwoPhaseBody<T> body, LocalWork<T> work) throws InterruptedException {
+        return joinOrBegin(body, work, null);
+    }
+
+    @Override
+    public <T> Outcome<T> runOrLoad(TwoPhaseBody<T> body, Callable<T> stored) throws InterruptedException {
+        return joinOrBegin(body, null, requireNonNull(stored, "stored"));
+    }
+
+    @Override
+    public <T> Outcome<T> runOrLoad(TwoPhaseBody<T> body, LocalWork<T> work, Callable<T> stored)
+            throws InterruptedException {
+        return joinOrBegin(body, work, requireNonNull(stored, "stored"));
+    }
+
+    private <T> Outcome<T> joinOrBegin(TwoPhaseBody<T> body, @Nullable LocalWork<T> work, @Nullable Callable<T> stored)
+            throws InterruptedException {
         XaTransaction outer = current.get();
-        if (outer != null) {
+        if (outer == null) {
+            return begin(body, work == null ? null : coordinator.writerWith(work), stored);
+        }
+        if (work != null) {
             throw new IllegalStateException("Transaction '" + gid + "' cannot commit together with local work, because"
                     + " it runs inside the body of transaction '" + outer.gid()
                     + "'. Run it after that transaction, or do the work in that body");
         }
-        return begin(body, coordinator.writerWith(work));
+        return new Outcome.Joined<>(outer.gid(), join(body, outer));
     }
 
     /** @param withWork null for a transaction without local work */
-    private <T> Outcome<T> begin(TwoPhaseBody<T> body, @Nullable DecisionWriter<T> withWork)
+    private <T> Outcome<T> begin(
+            TwoPhaseBody<T> body, @Nullable DecisionWriter<T> withWork, @Nullable Callable<T> stored)
             throws InterruptedException {
         TxnStart start = coordinator.start(terms);
         coordinator.warnIfInsideStep(gid);
@@ -133,9 +154,9 @@ final class TwoPhaseRun implements TwoPhaseCall {
                 value = inside(body, tx);
             } catch (RuntimeException failure) {
                 end.cancel();
-                return earlierOutcome(tx, failure);
+                return earlierOutcome(tx, failure, stored);
             }
-            return handOver(tx, withWork).decide(value);
+            return handOver(tx, withWork).decide(new RunValue<>(value, stored));
         } finally {
             if (!tx.awaitsXaEnd()) {
                 end.cancel();
@@ -161,15 +182,14 @@ final class TwoPhaseRun implements TwoPhaseCall {
     }
 
     /** Returns the outcome of an earlier run with this gid. If none is known, throws the failure of this run's body. */
-    @SuppressWarnings("NullAway") // the body has returned no value, see Outcome.Committed
-    private <T> Outcome<T> earlierOutcome(XaTransaction tx, RuntimeException failure) {
+    private <T> Outcome<T> earlierOutcome(XaTransaction tx, RuntimeException failure, @Nullable Callable<T> stored) {
         TxnStatus earlier = earlierRuns.find(gid, tx.timeLeft()).orElseThrow(() -> failure);
         log.info("Transaction {}: its body has failed, but an earlier run has decided it", gid, failure);
-        return repeated(tx, earlier, null);
+        return repeated(tx, earlier, RunValue.withoutBody(stored));
     }
 
     /** Returns an earlier decision as the outcome of this run, unless it is the commit of other work. */
-    private <T> Outcome<T> repeated(XaTransaction tx, TxnStatus earlier, T value) {
+    private <T> Outcome<T> repeated(XaTransaction tx, TxnStatus earlier, RunValue<T> value) {
         Set<String> writers = tx.writers();
         OnePhaseCommit onePhase = planner.onePhase();
         try {
@@ -178,7 +198,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
                     || coordinator.hasCommitOf(gid, writers)
                     || writers.isEmpty();
             return applies
-                    ? CoordinatorEngine.answer(earlier, value)
+                    ? coordinator.answer(earlier, tx.start(), value)
                     : new Outcome.Unknown<>(gid, new OtherWorkException(gid, "in another database than " + writers));
         } catch (TxnException e) {
             return new Outcome.Unknown<>(gid, e);

@@ -291,7 +291,15 @@ public class MistakesTest {
             mistake(
                     "takes any payload for the branch's",
                     "X46",
-                    in("twophase.internal.database.XaGuard", named("hadAnotherPayload"), FixedValue.value(false))));
+                    in("twophase.internal.database.XaGuard", named("hadAnotherPayload"), FixedValue.value(false))),
+            mistake(
+                    "returns before its databases have committed",
+                    "X61",
+                    in("coordinator.internal.Phase2Wait", named("forDatabases"), StubMethod.INSTANCE)),
+            mistake(
+                    "loads a stored value before its commit is visible",
+                    "X62",
+                    in("coordinator.internal.Phase2Wait", named("awaitFinishedInLog"), FixedValue.value(true))));
 
     private static Mistake mistake(String what, String rules, MutantLoader.Change... changes) {
         return mistake(what, H2TwoPhaseTest.class, rules, changes);

@@ -35,13 +35,13 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Two-phase commit on two databases of one kind: the rules X1 to X19, X44, X45, X49, X51, X52, X54, X55, X57 and
- * X58 of docs/contributors/contract.md.
+ * Two-phase commit on two databases of one kind: the rules X1 to X19, X44, X45, X49, X51, X52, X54, X55, X57,
+ * X58, X61 and X62 of docs/contributors/contract.md.
  */
 @Tag("contract")
 @ExtendWith(Conformance.class)
 @Timeout(120)
-abstract class TwoPhaseContract extends ReadOnlyBranchRules {
+abstract class TwoPhaseContract extends VisibleCommitRules {
 
     @Test
     @InSurroundings

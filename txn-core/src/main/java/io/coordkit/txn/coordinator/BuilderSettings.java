@@ -58,6 +58,7 @@ final class BuilderSettings {
         TccSetting.CALL_TIMEOUT.find(settings).ifPresent(builder::callTimeout);
         TccSetting.LOG_TIMEOUT.find(settings).ifPresent(builder::logTimeout);
         TccSetting.OWN_WRITES_AS_CALLER.find(settings).ifPresent(builder::ownWritesAsCaller);
+        TccSetting.AWAIT_PHASE2.find(settings).ifPresent(builder::awaitPhase2);
         TccSetting.HOME.find(settings).ifPresent(builder::home);
         TccSetting.NAME.find(settings).ifPresent(builder::name);
         TccSetting.REPLACES.find(settings).ifPresent(builder::replaces);

@@ -58,6 +58,7 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
     private int permits = TccSetting.PERMITS.byDefault();
     private Duration retention = TccSetting.RETENTION.byDefault();
     private boolean ownWritesAsCaller = TccSetting.OWN_WRITES_AS_CALLER.byDefault();
+    private Optional<Duration> awaitPhase2 = Optional.empty();
     private Runnable afterClose = () -> {};
     private Optional<String> newOwner = Optional.empty();
 
@@ -165,6 +166,17 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
     }
 
     /**
+     * Gives this {@code awaitPhase2} to every transaction that sets none. By default, a caller waits only for the commits
+     * of a two-phase commit's own databases.
+     *
+     * @param maxWait up to 1 hour; zero for no wait at all
+     */
+    public final B awaitPhase2(Duration maxWait) {
+        awaitPhase2 = Optional.of(TccSetting.AWAIT_PHASE2.check(maxWait));
+        return self();
+    }
+
+    /**
      * Sets whether the caller's {@linkplain io.coordkit.txn.LocalWork own writes} run on the caller's thread, which is
      * the default. With false, they run on a thread of the coordinator, without the caller's tenant and user.
      */
@@ -249,7 +261,7 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
 
     /**
      * Sets how long a transaction stays in the log after its decision. If a transaction runs again with the same global
-     * id (gid) during that time, the caller gets the outcome of the first run. Participants must recognise repeated
+     * id (gid) during that time, the caller gets the decision of the first run. Participants must recognise repeated
      * calls for longer than that, see their own {@code retention(...)}.
      *
      * @param newRetention 1 hour or longer, because a transaction may run again for that long
@@ -324,25 +336,27 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
                 newOwner.ifPresent(service -> LogOwner.claim(known, service));
                 return LogMembership.join(known, name, lease, threads.scheduler(), threads::onLogThread);
             });
-            CoordinatorEngine coordinator = new CoordinatorEngine(new CoordinatorRuntime(
-                    LogOfKind.of(known, kind(), all.keySet()),
-                    home,
-                    identity,
-                    replaced,
-                    membership,
-                    all,
-                    threads,
-                    new BranchCaller(threads, ofKind, permits, membership::logTime),
-                    ofKind,
-                    retry,
-                    callTimeout,
-                    maxAttempts,
-                    retention,
-                    () -> ThreadLocalRandom.current().nextDouble(),
-                    afterClose,
-                    ownWritesAsCaller
-                            && PlainLogAccess.of(known) instanceof SqlLogAccess sql
-                            && sql.database().acceptsCallers()));
+            CoordinatorEngine coordinator = new CoordinatorEngine(
+                    new CoordinatorRuntime(
+                            LogOfKind.of(known, kind(), all.keySet()),
+                            home,
+                            identity,
+                            replaced,
+                            membership,
+                            all,
+                            threads,
+                            new BranchCaller(threads, ofKind, permits, membership::logTime),
+                            ofKind,
+                            retry,
+                            callTimeout,
+                            maxAttempts,
+                            retention,
+                            () -> ThreadLocalRandom.current().nextDouble(),
+                            afterClose,
+                            ownWritesAsCaller
+                                    && PlainLogAccess.of(known) instanceof SqlLogAccess sql
+                                    && sql.database().acceptsCallers()),
+                    awaitPhase2);
             coordinator.recover();
             return coordinator;
         } catch (Throwable e) {

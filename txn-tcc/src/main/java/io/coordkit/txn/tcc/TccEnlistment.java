@@ -3,7 +3,6 @@ package io.coordkit.txn.tcc;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.Codec;
-import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
@@ -11,13 +10,16 @@ import io.coordkit.txn.TccTransaction;
 import io.coordkit.txn.TryFailedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
+import io.coordkit.txn.coordinator.internal.DecisionWriter;
 import io.coordkit.txn.coordinator.internal.EnlistedBranches;
+import io.coordkit.txn.coordinator.internal.RunValue;
+import io.coordkit.txn.coordinator.internal.TransactionRun;
 import io.coordkit.txn.coordinator.internal.TxnTerms;
-import io.coordkit.txn.core.internal.OpenRun;
 import io.coordkit.txn.internal.PayloadChecks;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -40,7 +42,7 @@ final class TccEnlistment implements TccTransaction {
     private final ReentrantLock turn = new ReentrantLock(true);
 
     /** Null until the first {@link #call}. */
-    private volatile @Nullable OpenRun run;
+    private volatile @Nullable TransactionRun run;
 
     /** The exception of the first {@link #call} that has failed. */
     private @Nullable RuntimeException failedCall;
@@ -115,7 +117,7 @@ final class TccEnlistment implements TccTransaction {
         }
     }
 
-    private <R> R read(String participant, Codec<R> codec, Payload result, OpenRun open) {
+    private <R> R read(String participant, Codec<R> codec, Payload result, TransactionRun open) {
         try {
             return PayloadChecks.readNew(codec, result.toByteArray());
         } catch (IOException | RuntimeException e) {
@@ -148,42 +150,44 @@ final class TccEnlistment implements TccTransaction {
         branches.requireWhole();
     }
 
-    /**
-     * Decides the transaction after its body has returned.
-     *
-     * @param runner runs a transaction that has only enlisted its branches, together with {@code work}
-     */
-    <T> Outcome<T> end(T value, CoordinatorEngine.Runner<T> runner, @Nullable LocalWork<T> work)
-            throws InterruptedException {
+    /** Decides the transaction after its body has returned. */
+    <T> Outcome<T> end(RunValue<T> value, DecisionWriter<T> writer) throws InterruptedException {
         return run == null
-                ? runner.run(gid(), coordinator.start(terms), branches.end(), value)
-                : run.end(branches.end(), value, work);
+                ? coordinator
+                        .begin(gid(), coordinator.start(terms), branches.end(), writer)
+                        .decide(value)
+                : run.finish(branches.end(), value, writer);
     }
 
     /**
      * Proposes an abort after the body has failed, if a branch may be tried.
      *
+     * @param stored see {@link RunValue#stored}
      * @return the outcome for the caller; empty if the caller gets the failure itself
      */
-    <T> Optional<Outcome<T>> abort(Throwable failure) throws InterruptedException {
+    <T> Optional<Outcome<T>> abort(Throwable failure, @Nullable Callable<T> stored) throws InterruptedException {
         proposeAbort(); // so that calls on other threads end at once
         var all = inTurn(branches::end);
         if (run == null) {
             return Optional.empty();
         }
         proposeAbort(); // another thread may have begun the run meanwhile
-        Outcome<Boolean> outcome = run.end(all, false, null);
+        Outcome<T> outcome = run.finish(
+                all, RunValue.withoutBody(failure instanceof Error ? null : stored), coordinator.writerInLog());
         if (failure instanceof Error) {
             return Optional.empty();
         }
-        if (outcome instanceof Outcome.Aborted<Boolean> aborted) {
+        if (outcome instanceof Outcome.Aborted<T> aborted) {
             // A future wraps the failure of a call on another thread.
             Throwable passedOn = failure instanceof CompletionException ? failure.getCause() : failure;
             return passedOn instanceof TryFailedException && passedOn.equals(failedCall)
                     ? Optional.of(new Outcome.Aborted<>(gid(), aborted.reason()))
                     : Optional.empty();
         }
-        if (outcome instanceof Outcome.Unknown<Boolean> unknown) {
+        if (stored != null) { // it has the earlier run's value, or says why not
+            return Optional.of(outcome);
+        }
+        if (outcome instanceof Outcome.Unknown<T> unknown) {
             TxnException cause = new TxnException(
                     "This run of transaction '" + gid() + "' failed, and no abort is confirmed: "
                             + unknown.cause().getMessage(),

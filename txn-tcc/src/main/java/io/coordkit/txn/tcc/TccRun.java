@@ -1,14 +1,19 @@
 package io.coordkit.txn.tcc;
 
+import static java.util.Objects.requireNonNull;
+
 import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Tcc.TccBody;
 import io.coordkit.txn.Tcc.TccCall;
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
+import io.coordkit.txn.coordinator.internal.DecisionWriter;
+import io.coordkit.txn.coordinator.internal.RunValue;
 import io.coordkit.txn.coordinator.internal.TxnTerms;
 import io.coordkit.txn.spi.TxnNames;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /** A transaction that has not run yet. */
@@ -16,13 +21,14 @@ final class TccRun implements TccCall {
     private final String gid;
     private final CoordinatorEngine coordinator;
     private final ThreadLocal<TccEnlistment> current;
-    private TxnTerms terms = TxnTerms.DEFAULTS;
+    private TxnTerms terms;
 
     /** @param current the transaction whose body runs on the current thread */
     TccRun(String gid, CoordinatorEngine coordinator, ThreadLocal<TccEnlistment> current) {
         this.gid = TxnNames.gid(gid);
         this.coordinator = coordinator;
         this.current = current;
+        this.terms = coordinator.configured(TxnTerms.DEFAULTS);
     }
 
     @Override
@@ -39,21 +45,36 @@ final class TccRun implements TccCall {
 
     @Override
     public <T> Outcome<T> run(TccBody<T> body) throws InterruptedException {
-        TccEnlistment outer = current.get();
-        if (outer != null) {
-            return new Outcome.Joined<>(outer.gid(), join(body, outer));
-        }
-        return begin(body, coordinator::run, null);
+        return joinOrBegin(body, null, null);
     }
 
     @Override
     public <T> Outcome<T> run(TccBody<T> body, LocalWork<T> work) throws InterruptedException {
+        return joinOrBegin(body, work, null);
+    }
+
+    @Override
+    public <T> Outcome<T> runOrLoad(TccBody<T> body, Callable<T> stored) throws InterruptedException {
+        return joinOrBegin(body, null, requireNonNull(stored, "stored"));
+    }
+
+    @Override
+    public <T> Outcome<T> runOrLoad(TccBody<T> body, LocalWork<T> work, Callable<T> stored)
+            throws InterruptedException {
+        return joinOrBegin(body, work, requireNonNull(stored, "stored"));
+    }
+
+    private <T> Outcome<T> joinOrBegin(TccBody<T> body, @Nullable LocalWork<T> work, @Nullable Callable<T> stored)
+            throws InterruptedException {
         TccEnlistment outer = current.get();
-        if (outer != null) {
+        if (outer == null) {
+            return begin(body, work == null ? coordinator.writerInLog() : coordinator.writerWith(work), stored);
+        }
+        if (work != null) {
             throw new IllegalStateException("Transaction '" + gid + "' cannot commit with work of its own inside the"
                     + " body of '" + outer.gid() + "'. Run it after that transaction, or give the work to that one");
         }
-        return begin(body, coordinator.with(work), work);
+        return new Outcome.Joined<>(outer.gid(), join(body, outer));
     }
 
     private <T> T join(TccBody<T> body, TccEnlistment outer) {
@@ -65,7 +86,7 @@ final class TccRun implements TccCall {
         }
     }
 
-    private <T> Outcome<T> begin(TccBody<T> body, CoordinatorEngine.Runner<T> runner, @Nullable LocalWork<T> work)
+    private <T> Outcome<T> begin(TccBody<T> body, DecisionWriter<T> writer, @Nullable Callable<T> stored)
             throws InterruptedException {
         coordinator.requireReady();
         coordinator.warnIfInsideStep(gid);
@@ -74,13 +95,13 @@ final class TccRun implements TccCall {
         try {
             value = runBody(body, transaction);
         } catch (Throwable e) { // branches may be tried already, so every failure must lead to a decision
-            Optional<Outcome<T>> outcome = transaction.abort(e);
+            Optional<Outcome<T>> outcome = transaction.abort(e, stored);
             if (outcome.isEmpty()) {
                 throw e;
             }
             return outcome.get();
         }
-        return transaction.end(value, runner, work);
+        return transaction.end(new RunValue<>(value, stored), writer);
     }
 
     private <T> T runBody(TccBody<T> body, TccEnlistment transaction) {

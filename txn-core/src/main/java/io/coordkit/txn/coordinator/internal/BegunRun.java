@@ -12,8 +12,7 @@ public interface BegunRun<T> {
     /**
      * Asks the branches for their votes, decides, and returns the outcome.
      *
-     * @param value the value to return if the transaction commits
      * @throws InterruptedException if the thread is interrupted before the decision; the transaction is then aborted
      */
-    Outcome<T> decide(T value) throws InterruptedException;
+    Outcome<T> decide(RunValue<T> value) throws InterruptedException;
 }

@@ -11,7 +11,6 @@ import io.coordkit.txn.TxnAdmin;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.core.internal.InquiryAnswers;
 import io.coordkit.txn.core.internal.LogLocation;
-import io.coordkit.txn.core.internal.OpenRun;
 import io.coordkit.txn.core.internal.participant.UndoableStep;
 import io.coordkit.txn.core.internal.sql.SqlLogAccess;
 import io.coordkit.txn.internal.TxnCommands;
@@ -44,9 +43,12 @@ public final class CoordinatorEngine implements AutoCloseable {
     private final CoordinatorRuntime runtime;
     private final TransactionRunner transactions;
     private final Optional<LogLocator> locator;
+    private final Optional<Duration> awaitPhase2;
     private final UndoableStep.Warnings insideSteps = new UndoableStep.Warnings();
 
-    public CoordinatorEngine(CoordinatorRuntime runtime) {
+    /** @param awaitPhase2 the wait of all callers that choose none */
+    public CoordinatorEngine(CoordinatorRuntime runtime, Optional<Duration> awaitPhase2) {
+        this.awaitPhase2 = awaitPhase2;
         this.runtime = runtime;
         this.transactions = new TransactionRunner(runtime);
         this.locator = runtime.log().access() instanceof SqlLogAccess tables
@@ -77,6 +79,11 @@ public final class CoordinatorEngine implements AutoCloseable {
     /** The name of this coordinator in its transaction log: its own name, a slash, and the number of this start. */
     public String name() {
         return runtime.membership().coordinator();
+    }
+
+    /** Returns the options of a new transaction, after this coordinator's settings. */
+    public TxnTerms configured(TxnTerms defaults) {
+        return awaitPhase2.map(defaults::withPhase2Timeout).orElse(defaults);
     }
 
     /** Call this on the thread that begins a transaction. See {@link UndoableStep}. */
@@ -114,7 +121,7 @@ public final class CoordinatorEngine implements AutoCloseable {
      */
     public <T> Outcome<T> run(String gid, TxnStart start, List<TxnBranch> branches, T value)
             throws InterruptedException {
-        return begin(gid, start, branches, this.<T>writerInLog()).decide(value);
+        return begin(gid, start, branches, this.<T>writerInLog()).decide(new RunValue<>(value, null));
     }
 
     /**
@@ -143,7 +150,7 @@ public final class CoordinatorEngine implements AutoCloseable {
      *
      * @param branches the number of branches so far
      */
-    public OpenRun open(String gid, TxnTerms terms, int branches) {
+    public TransactionRun open(String gid, TxnTerms terms, int branches) {
         return transactions.open(gid, start(terms), branches);
     }
 
@@ -200,6 +207,14 @@ public final class CoordinatorEngine implements AutoCloseable {
                 : new Outcome.Aborted<>(decided.gid(), decided.reason());
     }
 
+    /** As {@link #answer(TxnStatus, Object)}, but loads the stored value of a commit if the caller has asked for that. */
+    public <T> Outcome<T> answer(TxnStatus decided, TxnStart start, RunValue<T> value) {
+        return value.stored() != null && decided.state().isCommit()
+                ? new Phase2Wait(decided.gid(), start, runtime)
+                        .forStoredValue(decided.state().isFinished(), value.stored())
+                : answer(decided, value.ofBody());
+    }
+
     /**
      * Returns a runner for transactions that include local work: writes in the database that contains the transaction
      * log. The work and the decision are written in one database transaction.
@@ -209,7 +224,7 @@ public final class CoordinatorEngine implements AutoCloseable {
     public <T> Runner<T> with(LocalWork<T> work) {
         DecisionWriter<T> writer = writerWith(work);
         return (gid, start, branches, value) ->
-                begin(gid, start, branches, writer).decide(value);
+                begin(gid, start, branches, writer).decide(new RunValue<>(value, null));
     }
 
     /** Finds the {@link #logLocation} now, so that the first transactions can use it. A failure only delays that. */

@@ -1,7 +1,5 @@
 package io.coordkit.txn.coordinator.internal;
 
-import io.coordkit.txn.AbortCause;
-import io.coordkit.txn.AbortCode;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.Set;
@@ -15,26 +13,26 @@ import java.util.concurrent.locks.ReentrantLock;
 final class RunningTransactions {
     private final ReentrantLock lock = new ReentrantLock();
     private final Condition left = lock.newCondition();
-    private final Set<FirstPhase> running = new HashSet<>();
+    private final Set<TransactionRun> running = new HashSet<>();
     private boolean closed;
 
     /** @throws IllegalStateException if the coordinator is closed */
-    void enter(FirstPhase phase) {
+    void enter(TransactionRun run) {
         lock.lock();
         try {
             if (closed) {
                 throw new IllegalStateException("The coordinator is closed");
             }
-            running.add(phase);
+            running.add(run);
         } finally {
             lock.unlock();
         }
     }
 
-    void leave(FirstPhase phase) {
+    void leave(TransactionRun run) {
         lock.lock();
         try {
-            running.remove(phase);
+            running.remove(run);
             left.signalAll();
         } finally {
             lock.unlock();
@@ -54,7 +52,7 @@ final class RunningTransactions {
                 return false;
             }
             closed = true;
-            running.forEach(phase -> phase.abort(AbortCause.of(AbortCode.SHUT_DOWN), reason));
+            running.forEach(run -> run.coordinatorCloses(reason));
             long nanos = timeout.toNanos();
             while (!running.isEmpty() && nanos > 0) {
                 nanos = left.awaitNanos(nanos);

@@ -24,6 +24,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -50,6 +51,7 @@ final class SecondPhase {
     private final TxnRecord transaction;
     private final CallContext context;
     private final CoordinatorRuntime runtime;
+    private final BiConsumer<TxnBranch, Boolean> attempted;
     private final Runnable acknowledged;
     private final Runnable lost;
     private final Consumer<SecondPhase> givenUp;
@@ -67,6 +69,7 @@ final class SecondPhase {
     /**
      * @param transaction the decided transaction, with the epoch for the calls
      * @param traceparent the trace in which the transaction began; empty if there is none
+     * @param attempted gets the branch of each attempt, and whether it has acknowledged
      * @param acknowledged runs once, when every branch has acknowledged
      * @param lost runs if another coordinator has taken over the transaction
      * @param givenUp runs once, when no branch is called any more although not all have acknowledged
@@ -75,12 +78,14 @@ final class SecondPhase {
             TxnRecord transaction,
             String traceparent,
             CoordinatorRuntime runtime,
+            BiConsumer<TxnBranch, Boolean> attempted,
             Runnable acknowledged,
             Runnable lost,
             Consumer<SecondPhase> givenUp) {
         this.transaction = transaction;
         this.context = CallContext.here(new LogContext(transaction.gid(), traceparent));
         this.runtime = runtime;
+        this.attempted = attempted;
         this.acknowledged = acknowledged;
         this.lost = lost;
         this.givenUp = givenUp;
@@ -138,6 +143,7 @@ final class SecondPhase {
             return;
         }
         note(branch, attempt, reply instanceof BranchReply.Done, AnswerText.line(reply, failure));
+        attempted.accept(branch, reply instanceof BranchReply.Done);
         if (reply instanceof BranchReply.Done) {
             if (open.decrementAndGet() == 0) {
                 acknowledged.run();

@@ -17,6 +17,7 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
+import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -30,6 +31,7 @@ import org.slf4j.LoggerFactory;
 final class SecondPhases implements TxnOperatorView.Owner {
     private static final Logger log = LoggerFactory.getLogger(SecondPhases.class);
     private static final int MAX_GIVEN_UP = 1_000;
+    static final BiConsumer<TxnBranch, Boolean> UNWATCHED = (branch, isDone) -> {};
 
     private final CoordinatorRuntime runtime;
     private final FinishBatchWriter finished;
@@ -38,7 +40,7 @@ final class SecondPhases implements TxnOperatorView.Owner {
 
     /**
      * @param stopCalls makes the second phase stop its calls
-     * @param end completes like the result of {@link SecondPhases#start(TxnRecord, String, TxnProposal, long)}
+     * @param end completes like the result of {@link SecondPhases#start(TxnRecord, String, TxnProposal, long, BiConsumer)}
      */
     private record Running(
             long epoch,
@@ -65,19 +67,24 @@ final class SecondPhases implements TxnOperatorView.Owner {
      * @param traceparent the trace in which the transaction began; empty if there is none
      * @param run what this run has proposed, with the branches that it has called in the first phase
      * @param start when the run began, as a time of {@link CoordinatorRuntime#nanoTime}
+     * @param attempted see {@link SecondPhase}; is called only if the decision {@link #isOurs}
      * @return completes when the second phase has ended here, and the branches that the decision does not include are
      *     cancelled. The value is true if every branch has acknowledged, and false if another coordinator carries out
      *     the decision
      */
-    CompletableFuture<Boolean> start(TxnRecord entry, String traceparent, TxnProposal run, long start) {
-        boolean isFinished = entry.state().isFinished();
+    CompletableFuture<Boolean> start(
+            TxnRecord entry,
+            String traceparent,
+            TxnProposal run,
+            long start,
+            BiConsumer<TxnBranch, Boolean> attempted) {
         CompletableFuture<Boolean> end = new CompletableFuture<>();
         CompletableFuture<Boolean> cancelled;
-        if (!isFinished && entry.coordinator().equals(runtime.membership().coordinator())) {
-            start(entry, traceparent, start, end);
+        if (isOurs(entry)) {
+            start(entry, traceparent, start, end, attempted);
             cancelled = cancelOthers(entry, traceparent, run, true);
         } else {
-            end.complete(isFinished);
+            end.complete(entry.state().isFinished());
             observeDecision(entry, start);
             // An earlier abort may have cancelled its branches before this run tried them again.
             cancelled = cancelOthers(entry, traceparent, run, entry.state().isCommit());
@@ -85,9 +92,15 @@ final class SecondPhases implements TxnOperatorView.Owner {
         return end.thenCombine(cancelled, (acknowledged, unused) -> acknowledged);
     }
 
+    /** Whether this coordinator still has to carry out the decision. */
+    boolean isOurs(TxnRecord entry) {
+        return !entry.state().isFinished()
+                && entry.coordinator().equals(runtime.membership().coordinator());
+    }
+
     /** Carries out the decision about a transaction that this coordinator has taken over. */
     void resume(TxnRecord claimed) {
-        start(claimed, storedTrace(claimed.gid()), runtime.nanoTime(), new CompletableFuture<>());
+        start(claimed, storedTrace(claimed.gid()), runtime.nanoTime(), new CompletableFuture<>(), UNWATCHED);
     }
 
     private String storedTrace(String gid) {
@@ -99,12 +112,18 @@ final class SecondPhases implements TxnOperatorView.Owner {
         }
     }
 
-    private void start(TxnRecord transaction, String traceparent, long start, CompletableFuture<Boolean> end) {
+    private void start(
+            TxnRecord transaction,
+            String traceparent,
+            long start,
+            CompletableFuture<Boolean> end,
+            BiConsumer<TxnBranch, Boolean> attempted) {
         String gid = transaction.gid();
         SecondPhase phase = new SecondPhase(
                 transaction,
                 traceparent,
                 runtime,
+                attempted,
                 () -> {
                     acknowledged(transaction, start);
                     end.complete(true);
@@ -191,6 +210,7 @@ final class SecondPhases implements TxnOperatorView.Owner {
                             cancelled,
                             traceparent,
                             runtime,
+                            UNWATCHED,
                             () -> end.complete(true),
                             () -> end.complete(false),
                             ended -> {})

@@ -29,12 +29,13 @@ import org.jspecify.annotations.Nullable;
  * One run of a transaction, from its first try to its outcome. A failure only leads to a proposal. No branch is
  * cancelled before the log has answered, because an earlier run may have committed the same gid. Not thread-safe.
  */
-final class TransactionRun implements OpenRun {
+public final class TransactionRun implements OpenRun {
     private final TransactionRunner runner;
     private final CoordinatorRuntime runtime;
     private final TxnStart began;
     private final LogContext context;
     private final FirstPhase phase;
+    private final Phase2Wait wait;
 
     /** The branches that {@link #call} has tried, with or without success, by their ids. */
     private final Map<String, TxnBranch> called = new HashMap<>();
@@ -49,10 +50,13 @@ final class TransactionRun implements OpenRun {
         this.context = LogContext.here(gid);
         long end = began.nanos() + began.terms().timeout().toNanos();
         this.phase = new FirstPhase(context, runtime.origin(1, began.deadline()), end, began.terms(), runtime);
+        this.wait = new Phase2Wait(gid, began, runtime);
     }
 
-    FirstPhase phase() {
-        return phase;
+    /** Aborts the run if it is still voting, and ends its wait for commits. Thread-safe. */
+    void coordinatorCloses(String reason) {
+        phase.abort(AbortCause.of(AbortCode.SHUT_DOWN), reason);
+        wait.coordinatorCloses();
     }
 
     @Override
@@ -123,6 +127,13 @@ final class TransactionRun implements OpenRun {
     @Override
     public <T> Outcome<T> end(List<TxnBranch> branches, T value, @Nullable LocalWork<T> work)
             throws InterruptedException {
+        DecisionWriter<T> writer = work == null ? DecisionWriter.inLog(runtime) : DecisionWriter.with(work, runtime);
+        return finish(branches, new RunValue<>(value, null), writer);
+    }
+
+    /** As {@link #end}, with any source of the value and any writer. */
+    public <T> Outcome<T> finish(List<TxnBranch> branches, RunValue<T> value, DecisionWriter<T> writer)
+            throws InterruptedException {
         try {
             abortIfTooLarge(branches);
             boolean mayCommit = phase.ended().isEmpty();
@@ -130,8 +141,7 @@ final class TransactionRun implements OpenRun {
                     .filter(branch -> mayCommit || isCalled(branch))
                     .map(branch -> called.getOrDefault(branch.id(), branch))
                     .toList();
-            return decide(
-                    tried, value, work == null ? DecisionWriter.inLog(runtime) : DecisionWriter.with(work, runtime));
+            return decide(tried, value, writer);
         } finally {
             runner.leave(this);
         }
@@ -146,7 +156,8 @@ final class TransactionRun implements OpenRun {
     }
 
     /** Asks the branches that have not voted yet, and writes the decision. */
-    <T> Outcome<T> decide(List<TxnBranch> branches, T value, DecisionWriter<T> writer) throws InterruptedException {
+    <T> Outcome<T> decide(List<TxnBranch> branches, RunValue<T> value, DecisionWriter<T> writer)
+            throws InterruptedException {
         if (wasInterrupted()) {
             var unusedFlag = Thread.interrupted(); // it is reported at the end
         }
@@ -165,9 +176,10 @@ final class TransactionRun implements OpenRun {
                 facts(proposed),
                 value,
                 writer,
-                began.nanos(),
-                began.terms().timeout(),
-                interrupted ? Duration.ZERO : began.terms().phase2Timeout());
+                interrupted
+                        ? new TxnStart(began.terms().withPhase2Timeout(Duration.ZERO), began.nanos(), began.deadline())
+                        : began,
+                wait);
         if (interrupted && outcome instanceof Outcome.Aborted) {
             throw new InterruptedException("Transaction '" + context.gid() + "' was interrupted and is aborted");
         }

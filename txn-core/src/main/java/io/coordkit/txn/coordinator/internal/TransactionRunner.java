@@ -1,8 +1,8 @@
 package io.coordkit.txn.coordinator.internal;
 
 import io.coordkit.internal.CloseDeadline;
-import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.StackTraces;
+import io.coordkit.internal.logging.Throttle;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.Outcome;
@@ -17,9 +17,6 @@ import io.coordkit.txn.spi.TxnRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -28,7 +25,6 @@ import org.slf4j.LoggerFactory;
 final class TransactionRunner {
     private static final Logger log = LoggerFactory.getLogger(TransactionRunner.class);
     private static final Duration CLOSE_TIMEOUT = Duration.ofSeconds(10);
-    private static final Duration POLL = Duration.ofMillis(50);
 
     private final CoordinatorRuntime runtime;
     private final SecondPhases phases;
@@ -37,6 +33,7 @@ final class TransactionRunner {
     private final RunningTransactions running = new RunningTransactions();
     private final StackTraces traces = new StackTraces();
     private final ManyBranches manyBranches = new ManyBranches();
+    private final Throttle invisibleCommits = Throttle.forWarnings();
     private final RecentAborts recentAborts;
 
     TransactionRunner(CoordinatorRuntime runtime) {
@@ -128,13 +125,13 @@ final class TransactionRunner {
     TransactionRun open(String gid, TxnStart began, int branches) {
         TransactionRun run = new TransactionRun(gid, began, this, runtime);
         recovery.began();
-        running.enter(run.phase());
+        running.enter(run);
         runtime.observer().on(new CoordEvent.TxnBegan(gid, branches));
         return run;
     }
 
     void leave(TransactionRun run) {
-        running.leave(run.phase());
+        running.leave(run);
     }
 
     /**
@@ -146,29 +143,22 @@ final class TransactionRunner {
             TxnProposal proposal,
             List<TxnBranch> called,
             TxnFacts facts,
-            T value,
+            RunValue<T> value,
             DecisionWriter<T> writer,
-            long start,
-            Duration timeout,
-            Duration phase2Timeout) {
+            TxnStart began,
+            Phase2Wait wait) {
         String gid = proposal.gid();
-        Duration left = timeout.minus(runtime.since(start));
+        Duration left = began.terms().timeout().minus(runtime.since(began.nanos()));
         TxnRecord entry;
         try {
-            entry = writer.decide(proposal, facts, value, left.isNegative() ? Duration.ZERO : left);
+            entry = writer.decide(proposal, facts, value.ofBody(), left.isNegative() ? Duration.ZERO : left);
         } catch (WorkFailedException e) {
             log.warn("Transaction {} is aborted, because its local work failed: {}", gid, String.valueOf(e.getCause()));
             TxnProposal abort = proposal.aborting(FailedWork.reason(e));
-            Outcome<T> outcome = decide(
-                    abort,
-                    called,
-                    facts.abortedBy(AbortCode.LOCAL_WORK_FAILED, ""),
-                    value,
-                    writer,
-                    start,
-                    timeout,
-                    phase2Timeout);
-            if (outcome instanceof Outcome.Committed) {
+            Outcome<T> outcome =
+                    decide(abort, called, facts.abortedBy(AbortCode.LOCAL_WORK_FAILED, ""), value, writer, began, wait);
+            if (outcome instanceof Outcome.Committed
+                    || (outcome instanceof Outcome.Unknown && value.stored() != null)) {
                 return outcome;
             }
             throw FailedWork.thrown(e);
@@ -182,15 +172,15 @@ final class TransactionRunner {
                     FailureText.of(e),
                     traces.ifDue(e));
             unknown.resolve(proposal.aborting("the transaction log did not answer in time"), resolved -> {
-                var unusedEnd = phases.start(resolved, facts.traceparent(), proposal, runtime.nanoTime());
+                var unusedEnd = phases.start(
+                        resolved, facts.traceparent(), proposal, runtime.nanoTime(), SecondPhases.UNWATCHED);
             });
             return new Outcome.Unknown<>(gid, e);
         }
         if (isWritten(proposal, entry)) {
             facts.abortCause().ifPresent(cause -> recentAborts.add(gid, cause));
         }
-        CompletableFuture<Boolean> end = phases.start(entry, facts.traceparent(), proposal, start);
-        awaitEnd(gid, end, phase2Timeout);
+        carryOut(entry, proposal, facts, began, wait);
         if (!entry.state().isCommit()) {
             return new Outcome.Aborted<>(gid, entry.reason());
         }
@@ -201,8 +191,11 @@ final class TransactionRunner {
                 return new Outcome.Unknown<>(gid, e);
             }
         }
+        if (value.stored() != null && !isProvablyWritten(proposal, entry)) {
+            return wait.forStoredValue(entry.state().isFinished(), value.stored());
+        }
         return called.isEmpty() || hasAll(entry, called)
-                ? new Outcome.Committed<>(gid, value)
+                ? new Outcome.Committed<>(gid, value.ofBody())
                 : new Outcome.Unknown<>(
                         gid,
                         new TxnException(
@@ -211,6 +204,22 @@ final class TransactionRunner {
                                         + " order. Only that run takes effect, so this one has no value. Use a new"
                                         + " gid only for different work",
                                 null));
+    }
+
+    /** Starts the second phase, and waits for as much of it as the run's options say. */
+    private void carryOut(TxnRecord entry, TxnProposal proposal, TxnFacts facts, TxnStart began, Phase2Wait wait) {
+        TxnTerms terms = began.terms();
+        FirstCommits commits = new FirstCommits(
+                entry.state().isCommit() && phases.isOurs(entry)
+                        ? entry.branches().stream().filter(terms.isAwaited()).toList()
+                        : List.of());
+        CompletableFuture<Boolean> end =
+                phases.start(entry, facts.traceparent(), proposal, began.nanos(), commits::attempted);
+        if (!terms.phase2Timeout().isZero()) {
+            wait.forAllBranches(end, terms.phase2Timeout());
+        } else if (!commits.isEmpty()) {
+            wait.forDatabases(commits, end, invisibleCommits);
+        }
     }
 
     private static boolean hasAll(TxnRecord entry, List<TxnBranch> branches) {
@@ -228,39 +237,15 @@ final class TransactionRunner {
     }
 
     /**
-     * Waits until every branch has acknowledged the decision. An interrupt only ends the wait, and the thread stays
-     * interrupted.
+     * Two runs of a gid on one coordinator can have equal deadlines and branches. But a log that has stored this proposal
+     * returns its very branches, while one that has found an entry returns those that it has read.
      */
-    private void awaitEnd(String gid, CompletableFuture<Boolean> end, Duration phase2Timeout) {
-        if (phase2Timeout.isZero()) {
-            return;
-        }
-        long until = runtime.nanoTime() + phase2Timeout.toNanos();
-        try {
-            boolean finished = end.get(phase2Timeout.toNanos(), TimeUnit.NANOSECONDS);
-            // Another coordinator carries out the decision, so only the log knows the progress.
-            while (!finished && runtime.nanoTime() < until) {
-                Thread.sleep(POLL.toMillis());
-                finished = runtime.threads()
-                        .askLog(() -> runtime.log().status(gid))
-                        .filter(status -> status.state().isFinished())
-                        .isPresent();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-        } catch (TimeoutException e) {
-            log.info(
-                    "Transaction {}: decided, but not every branch has acknowledged within {}",
-                    gid,
-                    LogText.duration(phase2Timeout));
-        } catch (TxnException | IllegalStateException e) { // the latter if the coordinator is being closed
-            log.warn(
-                    "Transaction {}: decided; whether every branch has acknowledged is unknown: {}",
-                    gid,
-                    e.getMessage());
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("the end of a second phase never fails", e);
-        }
+    @SuppressWarnings("ReferenceEquality")
+    private static boolean isProvablyWritten(TxnProposal proposal, TxnRecord entry) {
+        return isWritten(proposal, entry)
+                && !entry.branches().isEmpty()
+                && proposal.branches().stream()
+                        .anyMatch(branch -> branch == entry.branches().get(0));
     }
 
     /**

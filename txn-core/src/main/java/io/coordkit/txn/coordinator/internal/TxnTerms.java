@@ -1,8 +1,10 @@
 package io.coordkit.txn.coordinator.internal;
 
 import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.spi.TxnBranch;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Predicate;
 
 /**
  * The caller's options for one transaction. Immutable.
@@ -11,8 +13,14 @@ import java.util.List;
  * @param phase2Timeout the maximum wait, after the decision, until every branch has acknowledged it; zero for no wait
  * @param rounds the operations that all branches are asked to do before the decision, one after the other
  * @param order the order of the calls in the first round
+ * @param isAwaited the branches whose first commit attempt the caller awaits, until it chooses a {@code phase2Timeout}
  */
-public record TxnTerms(Duration timeout, Duration phase2Timeout, List<Operation> rounds, PrepareOrder order) {
+public record TxnTerms(
+        Duration timeout,
+        Duration phase2Timeout,
+        List<Operation> rounds,
+        PrepareOrder order,
+        Predicate<TxnBranch> isAwaited) {
     /** A timeout of 10 s, no wait after the decision, and one round of calls. */
     public static final TxnTerms DEFAULTS = new TxnTerms(Duration.ofSeconds(10), Duration.ZERO, List.of(Operation.TRY));
 
@@ -25,12 +33,17 @@ public record TxnTerms(Duration timeout, Duration phase2Timeout, List<Operation>
 
     /** Options with which all branches are called in parallel. */
     public TxnTerms(Duration timeout, Duration phase2Timeout, List<Operation> rounds) {
-        this(timeout, phase2Timeout, rounds, PrepareOrder.NONE);
+        this(timeout, phase2Timeout, rounds, PrepareOrder.NONE, branch -> false);
     }
 
     /** The same options with another order of the calls. */
     public TxnTerms withOrder(PrepareOrder newOrder) {
-        return new TxnTerms(timeout, phase2Timeout, rounds, newOrder);
+        return new TxnTerms(timeout, phase2Timeout, rounds, newOrder, isAwaited);
+    }
+
+    /** The same options, with a wait for the first commit attempt of these branches. */
+    public TxnTerms awaiting(Predicate<TxnBranch> branches) {
+        return new TxnTerms(timeout, phase2Timeout, rounds, order, branches);
     }
 
     /**
@@ -38,7 +51,8 @@ public record TxnTerms(Duration timeout, Duration phase2Timeout, List<Operation>
      * all have voted yes.
      */
     public TxnTerms threePhase() {
-        return new TxnTerms(timeout, phase2Timeout, List.of(Operation.CAN_COMMIT, Operation.PRE_COMMIT), order);
+        return new TxnTerms(
+                timeout, phase2Timeout, List.of(Operation.CAN_COMMIT, Operation.PRE_COMMIT), order, isAwaited);
     }
 
     /** Whether this is a three-phase commit, in which the branches learn the result of the vote before the decision. */
@@ -52,21 +66,22 @@ public record TxnTerms(Duration timeout, Duration phase2Timeout, List<Operation>
      * @param newTimeout 1 ms to 1 hour
      */
     public TxnTerms withTimeout(Duration newTimeout) {
-        return new TxnTerms(checked("timeout", newTimeout), phase2Timeout, rounds, order);
+        return new TxnTerms(checked("timeout", newTimeout, MIN), phase2Timeout, rounds, order, isAwaited);
     }
 
     /**
      * The same options with another wait after the decision.
      *
-     * @param newPhase2Timeout 1 ms to 1 hour
+     * @param newPhase2Timeout up to 1 hour; zero for no wait at all
      */
     public TxnTerms withPhase2Timeout(Duration newPhase2Timeout) {
-        return new TxnTerms(timeout, checked("awaitPhase2", newPhase2Timeout), rounds, order);
+        return new TxnTerms(
+                timeout, checked("awaitPhase2", newPhase2Timeout, Duration.ZERO), rounds, order, branch -> false);
     }
 
-    private static Duration checked(String field, Duration value) {
-        if (value.compareTo(MIN) < 0 || value.compareTo(MAX) > 0) {
-            throw new IllegalArgumentException(field + " must be between " + MIN + " and " + MAX + ", was " + value);
+    private static Duration checked(String field, Duration value, Duration min) {
+        if (value.compareTo(min) < 0 || value.compareTo(MAX) > 0) {
+            throw new IllegalArgumentException(field + " must be between " + min + " and " + MAX + ", was " + value);
         }
         return value;
     }

@@ -102,7 +102,8 @@ final class UnclaimedTransactions {
                 transaction.branches().stream()
                         .filter(branch -> !isMissing(branch))
                         .toList());
-        SecondPhase phase = new SecondPhase(known, "", runtime, () -> {}, () -> {}, ended -> {});
+        SecondPhase phase =
+                new SecondPhase(known, "", runtime, SecondPhases.UNWATCHED, () -> {}, () -> {}, ended -> {});
         phase.startAt(2); // participants count deaths only for repeats
         return new Left(runtime.nanoTime(), phase);
     }

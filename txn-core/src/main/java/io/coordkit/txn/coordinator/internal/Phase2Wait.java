@@ -1,0 +1,151 @@
+package io.coordkit.txn.coordinator.internal;
+
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.Throttle;
+import io.coordkit.txn.Outcome;
+import io.coordkit.txn.TxnException;
+import io.coordkit.txn.internal.TxnCommands;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * The waits of one run's caller after the decision. An interrupt only ends a wait, and the thread stays interrupted.
+ * Only {@link #coordinatorCloses} is thread-safe.
+ */
+final class Phase2Wait {
+    private static final Logger log = LoggerFactory.getLogger(Phase2Wait.class);
+    private static final Duration POLL = Duration.ofMillis(50);
+    private static final Duration MIN_WAIT = Duration.ofSeconds(1);
+
+    private final String gid;
+    private final TxnStart began;
+    private final CoordinatorRuntime runtime;
+    private final CompletableFuture<Boolean> closing = new CompletableFuture<>();
+
+    Phase2Wait(String gid, TxnStart began, CoordinatorRuntime runtime) {
+        this.gid = gid;
+        this.began = began;
+        this.runtime = runtime;
+    }
+
+    /** Ends the waits whose length the caller has not chosen. */
+    void coordinatorCloses() {
+        closing.complete(true);
+    }
+
+    /** Waits until every branch has acknowledged the decision, if the caller has asked for that. */
+    void forAllBranches(CompletableFuture<Boolean> end, Duration maxWait) {
+        long until = runtime.nanoTime() + maxWait.toNanos();
+        try {
+            boolean finished = end.get(maxWait.toNanos(), TimeUnit.NANOSECONDS);
+            // Another coordinator carries out the decision, so only the log knows the progress.
+            while (!finished && runtime.nanoTime() - until < 0) {
+                Thread.sleep(POLL.toMillis());
+                finished = isFinishedInLog();
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        } catch (TimeoutException e) {
+            log.info(
+                    "Transaction {}: decided, but not every branch has acknowledged within {}",
+                    gid,
+                    LogText.duration(maxWait));
+        } catch (TxnException | IllegalStateException e) { // the latter if the coordinator is being closed
+            log.warn(
+                    "Transaction {}: decided; whether every branch has acknowledged is unknown: {}",
+                    gid,
+                    e.getMessage());
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("the end of a second phase never fails", e);
+        }
+    }
+
+    /**
+     * Waits until the coordinator's own databases have answered their first commit attempt. Warns if one has not committed.
+     *
+     * @param end the end of the second phase. It counts too, because a concurrent retry of the gid takes that phase over
+     */
+    void forDatabases(FirstCommits commits, CompletableFuture<Boolean> end, Throttle warnings) {
+        try {
+            CompletableFuture.anyOf(commits.answered(), end, closing)
+                    .get(maxWait().toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return;
+        } catch (TimeoutException e) {
+            // Reported below.
+        } catch (ExecutionException e) {
+            throw new IllegalStateException("the end of a second phase never fails", e);
+        }
+        List<String> uncommitted = commits.uncommitted();
+        if (!uncommitted.isEmpty() && !end.getNow(false) && warnings.tryPass()) {
+            log.warn(
+                    "Transaction {} is committed, but its writes are not visible yet in the databases {}. Their commits"
+                            + " are retried. Until then, a plain read there returns old values, also under a lock. Check"
+                            + " that these databases are up and not too slow. For the progress, run: {}",
+                    gid,
+                    uncommitted,
+                    TxnCommands.show(gid));
+        }
+    }
+
+    /**
+     * Returns the outcome with the value that an earlier commit has stored, once all its branches have acknowledged.
+     *
+     * @param isFinished whether that is known already
+     */
+    <T> Outcome<T> forStoredValue(boolean isFinished, Callable<T> stored) {
+        try {
+            if (!isFinished && !awaitFinishedInLog()) {
+                return withoutValue("not all its branches have committed yet", null);
+            }
+            return new Outcome.Committed<>(gid, stored.call());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            return withoutValue("this thread was interrupted", e);
+        } catch (Exception e) { // the application's function may throw anything
+            return withoutValue("loading has failed", e);
+        }
+    }
+
+    private <T> Outcome<T> withoutValue(String reason, @Nullable Exception cause) {
+        return new Outcome.Unknown<>(
+                gid,
+                new TxnException(
+                        "Transaction '" + gid + "' is committed, but its stored value is unknown: " + reason
+                                + ". Retry with the same gid",
+                        cause));
+    }
+
+    private boolean awaitFinishedInLog() throws InterruptedException {
+        long until = runtime.nanoTime() + maxWait().toNanos();
+        while (!closing.isDone() && runtime.nanoTime() - until < 0) {
+            Thread.sleep(POLL.toMillis());
+            if (isFinishedInLog()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    private boolean isFinishedInLog() {
+        return runtime.threads()
+                .askLog(() -> runtime.log().status(gid))
+                .filter(status -> status.state().isFinished())
+                .isPresent();
+    }
+
+    /** Until the transaction's deadline. A decision shortly before it must still have time for its commits. */
+    private Duration maxWait() {
+        Duration left = began.terms().timeout().minus(runtime.since(began.nanos()));
+        return left.compareTo(MIN_WAIT) > 0 ? left : MIN_WAIT;
+    }
+}
