@@ -28,9 +28,6 @@ public final class BudgetPermit implements AutoCloseable {
     /** Whether the call waits for the end of a saga. Needs no lock. */
     volatile boolean awaitsSaga;
 
-    /** Whether another call has started beside this one, because it could wait no longer. */
-    boolean wasPassed;
-
     boolean isBeyondLimit;
     long since;
 

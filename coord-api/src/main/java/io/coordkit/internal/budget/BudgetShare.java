@@ -10,6 +10,7 @@ public final class BudgetShare {
     private static final int SAMPLES_FOR_OUTSIDE = 10;
 
     final boolean isOpaque;
+    final boolean isOfBranches;
 
     /** The running calls that are known to hold a connection. */
     int holding;
@@ -26,21 +27,21 @@ public final class BudgetShare {
     /** Whether one of its calls has ever used a lock in this pool's database. That needs a second connection too. */
     volatile boolean takesLocks;
 
-    /** Whether {@link #nests} is taken to be right: after the first call, or from the start. */
+    /** Whether {@link #nests} and {@link #takesLocks} are taken to be right, because a call has ended. */
     volatile boolean isTrusted;
 
     private int samplesOutside;
 
-    private BudgetShare(boolean isOpaque, boolean isTrusted) {
+    private BudgetShare(boolean isOpaque, boolean isOfBranches) {
         this.isOpaque = isOpaque;
-        this.isTrusted = isTrusted;
+        this.isOfBranches = isOfBranches;
     }
 
     public static BudgetShare forSteps() {
         return new BudgetShare(false, false);
     }
 
-    /** For the branches of transactions. These are trusted from the start, because a wait would abort transactions. */
+    /** For the branches of transactions. A long wait would abort them. */
     public static BudgetShare forBranches() {
         return new BudgetShare(false, true);
     }

@@ -32,11 +32,11 @@ public final class ConnectionBudget {
 
     private static final Duration CHECK_EVERY = Duration.ofMillis(100);
 
-    /** How long a call waits for a stalled step before it takes the last connection. A try waits 5 s by default. */
+    /** How long a kind's first call waits for a stalled step before it takes the last connection. A try waits 5 s by default. */
     private static final Duration WAIT_FOR_STALLED = Duration.ofSeconds(4);
 
     /** A call that may wait less takes the last connection this long before it would be rejected. */
-    private static final Duration LAST_CHANCE = Duration.ofSeconds(1);
+    private static final Duration LAST_CHANCE = CHECK_EVERY.multipliedBy(4);
 
     private final @Nullable PoolLoad pool;
 
@@ -148,9 +148,6 @@ public final class ConnectionBudget {
             waiting.remove(next);
             next.isBeyondLimit = next.isHolding && used >= limits.most();
             next.since = System.nanoTime();
-            if (next.isUrgent(next.since)) {
-                running.forEach(each -> each.wasPassed = true);
-            }
             next.share.lastTurn = ++turns;
             add(next);
             next.granted.release();
@@ -202,20 +199,19 @@ public final class ConnectionBudget {
      * With a single permit, one slow step would stop everything. So another kind may take the connection that is left for
      * nested calls, if neither kind makes such calls. A kind that takes locks could not finish on that connection.
      *
-     * <p>Both may still need an ID or their first lock, and would then block each other. So passing is the last resort:
-     * the first call waits for the slow step almost as long as it may. Later calls need not wait for that step again.
+     * <p>Before a kind's first call, nobody knows what it needs. So a step or delivery waits. A branch waits almost as long
+     * as it may, and then takes the risk, because its transaction would abort otherwise.
      */
     private boolean mayTakeLastConnection(BudgetPermit permit) {
         long now = System.nanoTime();
         return pool != null
                 && pool.size() - pool.kept() > 1
-                && permit.share.isTrusted
+                && (permit.share.isTrusted || (permit.share.isOfBranches && permit.isUrgent(now)))
                 && !permit.share.nests
                 && !permit.share.takesLocks
                 && running.stream()
                         .filter(each -> each.isHolding || !each.share.callsOutside())
-                        .allMatch(each ->
-                                each.isStalled(now) && !each.share.nests && (each.wasPassed || permit.isUrgent(now)));
+                        .allMatch(each -> each.isStalled(now) && !each.share.nests);
     }
 
     private void sample(PoolLoad load) {

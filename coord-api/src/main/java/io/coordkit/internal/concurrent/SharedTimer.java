@@ -11,8 +11,8 @@ import org.jspecify.annotations.Nullable;
  * {@code completeOnTimeout} and {@code delayedExecutor}, which any slow callback of the application can block.
  *
  * <p>It is static, because a release must still be retried after its client has closed. Its thread ends when no task
- * waits, so there is nothing to close. A task must be short, and must not run the application's code. That includes the
- * callbacks of a future that the task completes. Thread-safe.
+ * waits, so there is nothing to close. A task must be short, and so must the callbacks of a future that it completes.
+ * Of the application's code, only observers may run here, because they must not block. Thread-safe.
  */
 public final class SharedTimer {
     private static final DelayedTasks TASKS =

@@ -164,22 +164,16 @@ class ConnectionBudgetTest {
     }
 
     @Test
-    void lastConnection_goesOnlyToACallThatCanWaitNoLonger_andThenToLaterOnes() throws InterruptedException {
+    void lastConnection_goesToAFirstBranchOnlyWhenItCanWaitNoLonger_andToLaterOnesAtOnce() throws InterruptedException {
         open(3, "RENEWALS");
         BudgetShare tries = BudgetShare.forBranches();
-        BudgetPermit slow = takeAll(stock, 0).get(0);
+        assertThat(takeAll(stock, 0)).hasSize(1);
         Thread.sleep(FairShares.STALL.toMillis());
 
         assertThat(budget.take(tries, 0, TIMEOUT, () -> false)).isEmpty();
-        budget.take(tries, 0, TIMEOUT, () -> true).orElseThrow().close();
-        budget.take(tries, 0, TIMEOUT, () -> false).orElseThrow().close();
+        budget.take(tries, 0, TIMEOUT, () -> true).orElseThrow().run(() -> true);
 
-        slow.close();
-        assertThat(takeAll(stock, 0)).hasSize(1);
-        Thread.sleep(FairShares.STALL.toMillis());
-        assertThat(budget.take(tries, 0, TIMEOUT, () -> false))
-                .as("beside the next slow step")
-                .isEmpty();
+        assertThat(budget.take(tries, 0, TIMEOUT, () -> false)).isPresent();
     }
 
     @Test
