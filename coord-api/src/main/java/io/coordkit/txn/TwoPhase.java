@@ -113,7 +113,8 @@ public interface TwoPhase extends TxnService {
          *     participant was called, and the gid can be run again
          * @throws InterruptedException if the thread is interrupted before the decision. The transaction is then
          *     aborted. If the log does not confirm the abort, this method returns {@link Outcome.Unknown} instead, and
-         *     the thread stays interrupted
+         *     the thread stays interrupted. It also stays interrupted if a running last-resource commit succeeds before
+         *     it can be cancelled; the outcome is then {@link Outcome.Committed}
          */
         <T> Outcome<T> run(TwoPhaseBody<T> body) throws InterruptedException;
 

@@ -57,7 +57,7 @@ record CommitPlanner(
             if (location.isPresent() && branch.canDecideIn(location.get())) {
                 others.remove(branch);
                 LastResource last = new LastResource(branch);
-                if (finish(branch, VotePlan.decideOnThisThread(tx::timeLeft, last::insert))) {
+                if (finish(branch, VotePlan.decideOnThisThread(tx::timeLeft, last::insert, last::isAbandoned))) {
                     // The caller would only wait for a single vote. With more, it must stay free to notice a refusal.
                     VotePlan vote = all.size() == 2
                             ? VotePlan.prepareOnThisThread(tx::timeLeft)

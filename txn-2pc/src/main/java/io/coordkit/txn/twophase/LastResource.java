@@ -13,6 +13,8 @@ final class LastResource implements DecidingBranch {
     /** Known when all other branches have voted, because the decision leaves out the read-only ones. */
     private volatile @Nullable RowUpdate insert;
 
+    private volatile boolean isAbandoned;
+
     LastResource(XaBranch branch) {
         this.branch = branch;
     }
@@ -29,6 +31,15 @@ final class LastResource implements DecidingBranch {
 
     RowUpdate insert() {
         return Objects.requireNonNull(insert);
+    }
+
+    @Override
+    public void abandon() {
+        isAbandoned = true;
+    }
+
+    boolean isAbandoned() {
+        return isAbandoned;
     }
 
     @Override

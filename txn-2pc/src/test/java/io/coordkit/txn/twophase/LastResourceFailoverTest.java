@@ -4,6 +4,7 @@ import static io.coordkit.txn.twophase.TestShop.MAX_WAIT;
 import static io.coordkit.txn.twophase.TestShop.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.SqlEndpoint;
 import io.coordkit.testkit.server.SqlServer;
 import io.coordkit.txn.Outcome;
@@ -16,12 +17,15 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
+import java.util.concurrent.FutureTask;
+import java.util.function.BooleanSupplier;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** The log's server has a synchronous standby. It is restarted, or it dies and the standby is promoted. */
 class LastResourceFailoverTest extends LastResourceFixture {
+    private static final String WAITING = " FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
     private static final String[] NO_WAIT_AND_NO_WARNING = {
         "SET LOCAL synchronous_commit = local", "SET LOCAL client_min_messages = error"
     };
@@ -55,6 +59,14 @@ class LastResourceFailoverTest extends LastResourceFixture {
     private void promote() {
         query(servers.second(), "SELECT pg_promote()");
         servers.leadTo(servers.second());
+    }
+
+    private Outcome<String> cancellingWaitsForTheStandby(Future<Outcome<String>> outcome) throws Exception {
+        await("all waits for the standby are cancelled", () -> {
+            query(servers.first(), "SELECT pg_cancel_backend(pid)" + WAITING);
+            return outcome.isDone();
+        });
+        return outcome.get();
     }
 
     private void assertIsUsedAgain(TwoPhase coordinator) {
@@ -100,19 +112,38 @@ class LastResourceFailoverTest extends LastResourceFixture {
     }
 
     @Test
+    void interruptDuringTheWaitForTheStandby_isNotTakenForACommit() throws Exception {
+        TwoPhase coordinator = open(builder());
+        assertCommitted(run(coordinator, "before", both("before")), true);
+        servers.second().kill9();
+        FutureTask<Outcome<String>> outcome =
+                new FutureTask<>(() -> run(coordinator, "a", both("a", "SET LOCAL application_name = 'deciding'")));
+        Thread caller = new Thread(outcome);
+        caller.start();
+        BooleanSupplier commitWaits =
+                () -> !query(servers.first(), "SELECT pid" + WAITING + " AND application_name = 'deciding'")
+                        .isEmpty();
+        await("the commit waits for the standby", commitWaits);
+
+        caller.interrupt();
+
+        Patiently.await(
+                "the commit is cancelled before its timeout", MAX_WAIT.dividedBy(2), () -> !commitWaits.getAsBoolean());
+        assertThat(cancellingWaitsForTheStandby(outcome)).isInstanceOf(Outcome.Unknown.class);
+        assertThat(decisions.byBranch()).as("on the primary").contains("a");
+        assertThat(hasPrepared(other)).isTrue();
+    }
+
+    @Test
     void commitThatTheStandbyLacks_isNotFollowed_althoughItsWaitIsCancelled() throws Exception {
         TwoPhase coordinator = open(builder());
         assertCommitted(run(coordinator, "before", both("before")), true);
         servers.second().kill9();
         Future<Outcome<String>> outcome = inBackground(() -> run(coordinator, "a", both("a", NO_WAIT_AND_NO_WARNING)));
 
-        await("all waits for the standby are cancelled", () -> {
-            query(servers.first(), "SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'");
-            return outcome.isDone();
-        });
+        assertThat(cancellingWaitsForTheStandby(outcome)).isInstanceOf(Outcome.Unknown.class);
 
         assertThat(decisions.byBranch()).as("on the primary").contains("a");
-        assertThat(outcome.get()).isInstanceOf(Outcome.Unknown.class);
         assertThat(hasPrepared(other)).isTrue();
         servers.first().kill9();
         servers.second().restart();

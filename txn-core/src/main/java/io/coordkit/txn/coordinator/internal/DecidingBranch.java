@@ -13,6 +13,9 @@ public interface DecidingBranch {
      */
     void decideWith(RowUpdate insert);
 
+    /** Has that commit cancelled if it still runs on another thread. Does not wait, and the commit may still succeed. */
+    void abandon();
+
     /** Whether the database has confirmed that commit. */
     boolean hasDecided();
 }

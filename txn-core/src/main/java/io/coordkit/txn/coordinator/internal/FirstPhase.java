@@ -53,6 +53,7 @@ final class FirstPhase {
     private final List<Operation> rounds;
     private final PrepareOrder order;
     private final CoordinatorRuntime runtime;
+    private final Thread caller = Thread.currentThread();
     private final CompletableFuture<ProposedDecision> verdict = new CompletableFuture<>();
     /** The branches that have had their turn and have not voted yes in this round, by their ids. */
     private final Map<String, MissingVote> missing = new ConcurrentSkipListMap<>();
@@ -310,7 +311,8 @@ final class FirstPhase {
                 missing.remove(branch.id());
                 yesVotes.add(branch.id());
                 done.run();
-            } else if (!verdict.isDone() && !isOver(left())) { // a call that its deadline has ended counts as silent
+            } else if (!verdict.isDone() && !isOver(left()) && !isInterruptedCaller()) {
+                // A call that its deadline has ended counts as silent.
                 repeat(attempt, AnswerText.line(reply, failure), failure);
             }
         }
@@ -332,6 +334,11 @@ final class FirstPhase {
                     left().toMillis());
             runtime.threads().scheduler().schedule(delay, () -> attempt(attempt + 1));
         }
+    }
+
+    /** Such a thread is about to abort the transaction. A retry of its cancelled call could report another cause first. */
+    private boolean isInterruptedCaller() {
+        return Thread.currentThread().equals(caller) && caller.isInterrupted();
     }
 
     private Duration left() {

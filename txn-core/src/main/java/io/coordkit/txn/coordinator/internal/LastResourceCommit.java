@@ -23,6 +23,9 @@ import java.util.List;
  * has no vote, so the coordinator proposes an abort. The log then either returns the commit, or excludes it for good. A
  * plain read could do neither, because the commit may still be on its way.
  *
+ * <p><b>Interrupts.</b> An interrupt of the caller cancels the commit on the server. A cancelled commit is in doubt even
+ * if it reports success, because the cancel may have ended its wait for a synchronous standby.
+ *
  * <p><b>Recovery.</b> The row lists the deciding branch like any other. Its database does not know that branch as
  * prepared, which every coordinator takes for "already committed".
  *
@@ -63,6 +66,9 @@ final class LastResourceCommit<T> implements DecisionWriter<T> {
 
     @Override
     public TxnRecord decide(TxnProposal proposal, TxnFacts facts, T value, Duration left) {
+        if (!proposal.decision().isCommit()) {
+            deciding.abandon(); // the abort would wait for the row of a blocked commit, and then lose against it
+        }
         return proposal.decision().isCommit() && deciding.hasDecided()
                 ? LogRules.newRecord(proposal)
                 : DecisionWriter.<T>inLog(runtime).decide(proposal, facts, value, left);

@@ -12,6 +12,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,6 +23,7 @@ public class LimitedStatements extends Statements {
     private final Duration answerLimit;
     private final Queue<RunningCall> running = new ConcurrentLinkedQueue<>();
     private Duration timeLeft;
+    private BooleanSupplier isAbandoned = () -> false;
 
     /** @param answerLimit how long the connection waits for an answer */
     protected LimitedStatements(Connection connection, Dialect dialect, Duration answerLimit) {
@@ -33,7 +35,7 @@ public class LimitedStatements extends Statements {
     @Override
     protected <T> T run(@Nullable Statement statement, Call<T> call) throws SQLException {
         T result = limited(
-                new RunningCall(this, statement, answerLimit, timeLeft),
+                new RunningCall(this, statement, answerLimit, timeLeft, isAbandoned),
                 call,
                 "Look for locked rows, a missing standby, or a network failure");
         if (!dialect().isConfirmed(() -> statement == null ? connection().getWarnings() : statement.getWarnings())) {
@@ -58,6 +60,11 @@ public class LimitedStatements extends Statements {
         } finally {
             timeLeft = answerLimit;
         }
+    }
+
+    /** Sets the condition that ends each later statement of this class early. The watchdog's thread polls it. */
+    protected final void abandonIf(BooleanSupplier condition) {
+        isAbandoned = condition;
     }
 
     /** How long the connection waits for an answer. */
@@ -117,16 +124,28 @@ public class LimitedStatements extends Statements {
         if (running.remove(mine)) {
             return false;
         }
+        mine.returned();
         if (!mine.awaitCancel()) {
             notRestored(new SQLTimeoutException("The server may still cancel a later statement"));
         }
         return true;
     }
 
-    /** If the running call is overdue, returns the task that ends it. Any thread may call this. */
-    Optional<Runnable> overrun() {
+    /** If the running call is overdue or abandoned, returns the task that ends it. Any thread may call this. */
+    Optional<Runnable> overrun(Threads threads) {
         RunningCall call = running.peek();
-        return call != null && call.isOverdue() && running.remove(call) ? Optional.of(call::cancel) : Optional.empty();
+        if (call == null || !(call.isOverdue() || call.isAbandoned()) || !running.remove(call)) {
+            return Optional.empty();
+        }
+        return Optional.of(call.isOverdue() ? call::cancel : () -> endAbandoned(call, threads));
+    }
+
+    /** The connection's timeout may be far away. So if the server does not react to the cancel, closes the connection. */
+    private void endAbandoned(RunningCall call, Threads threads) {
+        threads.start("coordkit-sql-cancel", call::cancel);
+        if (!call.awaitReturn()) {
+            abort(threads);
+        }
     }
 
     /** Ends the running statement on the server, and closes the connection. Any thread may call this. */

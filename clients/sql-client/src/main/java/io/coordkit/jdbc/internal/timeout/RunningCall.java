@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -25,15 +26,26 @@ final class RunningCall {
     private final @Nullable Statement statement;
     private final long began = System.nanoTime();
     private final long allowedNanos;
+    private final BooleanSupplier isAbandoned;
     private final CompletableFuture<Void> cancelSent = new CompletableFuture<>();
+    private final CompletableFuture<Void> returned = new CompletableFuture<>();
 
     /** @param statement null for a commit */
     RunningCall(Statements session, @Nullable Statement statement, Duration answerLimit) {
-        this(session, statement, answerLimit, answerLimit);
+        this(session, statement, answerLimit, answerLimit, () -> false);
     }
 
-    /** @param timeLeft ends the call earlier than the connection's limit would */
-    RunningCall(Statements session, @Nullable Statement statement, Duration answerLimit, Duration timeLeft) {
+    /**
+     * @param timeLeft ends the call earlier than the connection's limit would
+     * @param isAbandoned whether the caller no longer wants the call to succeed
+     */
+    RunningCall(
+            Statements session,
+            @Nullable Statement statement,
+            Duration answerLimit,
+            Duration timeLeft,
+            BooleanSupplier isAbandoned) {
+        this.isAbandoned = isAbandoned;
         this.session = session;
         this.statement = statement;
         long toEnd = Math.min(TIME_TO_END.toNanos(), answerLimit.toNanos() / 5);
@@ -42,6 +54,10 @@ final class RunningCall {
 
     boolean isOverdue() {
         return System.nanoTime() - began >= allowedNanos;
+    }
+
+    boolean isAbandoned() {
+        return isAbandoned.getAsBoolean();
     }
 
     void cancel() {
@@ -56,8 +72,22 @@ final class RunningCall {
 
     /** Returns whether {@link #cancel} has ended, after a short wait. */
     boolean awaitCancel() {
+        return await(cancelSent, TIME_TO_END.dividedBy(4));
+    }
+
+    /** Notes that the driver has returned from the cancelled call. */
+    void returned() {
+        returned.complete(null);
+    }
+
+    /** Gives the server time to end the cancelled call. Returns whether the driver has returned from it. */
+    boolean awaitReturn() {
+        return await(returned, TIME_TO_END);
+    }
+
+    private static boolean await(CompletableFuture<Void> event, Duration limit) {
         try {
-            Uninterruptibly.get(cancelSent, TIME_TO_END.dividedBy(4));
+            Uninterruptibly.get(event, limit);
             return true;
         } catch (ExecutionException | TimeoutException e) {
             return false;
@@ -66,9 +96,12 @@ final class RunningCall {
 
     /** The failure of a cancelled call. Even one that reports success may not have reached the standby. */
     SQLException tooLong(String advice, @Nullable SQLException answer) {
+        String cancelled = ", so the statement was cancelled, with an unknown result";
         return new SQLTimeoutException(
-                "no answer within " + TimeUnit.NANOSECONDS.toMillis(allowedNanos) + " ms, so the statement was"
-                        + " cancelled, with an unknown result. " + advice,
+                isAbandoned() && !isOverdue()
+                        ? "the caller has stopped waiting" + cancelled
+                        : "no answer within " + TimeUnit.NANOSECONDS.toMillis(allowedNanos) + " ms" + cancelled + ". "
+                                + advice,
                 answer == null ? null : answer.getSQLState(),
                 answer);
     }

@@ -72,7 +72,7 @@ public final class StatementWatchdog {
     private void scan() {
         idleScans = open.isEmpty() ? idleScans + 1 : 0;
         // A cancel opens a connection to a server that may not answer, so each has a thread of its own.
-        open.forEach(session -> session.overrun().ifPresent(end -> threads.start("coordkit-sql-cancel", end)));
+        open.forEach(session -> session.overrun(threads).ifPresent(end -> threads.start("coordkit-sql-cancel", end)));
         callers.values().forEach(caller -> caller.overrun().ifPresent(end -> threads.start("coordkit-sql-abort", end)));
     }
 }

@@ -7,6 +7,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
 import javax.transaction.xa.XAException;
@@ -98,6 +99,19 @@ public final class XaSession extends LimitedStatements implements AutoCloseable 
         connection().setNetworkTimeout(Runnable::run, (int) Math.min(answerMillis, limit.toMillis() + 1));
         calls.run();
         connection().setNetworkTimeout(Runnable::run, answerMillis);
+    }
+
+    /**
+     * Makes calls whose statements are cancelled when the condition holds, which is polled every 100 ms. A cancelled
+     * statement always fails, with an unknown result. Close the connection then, so that a late cancel hits nothing else.
+     */
+    public void unlessAbandoned(BooleanSupplier isAbandoned, Calls calls) throws XAException, SQLException {
+        abandonIf(isAbandoned);
+        try {
+            calls.run();
+        } finally {
+            abandonIf(() -> false);
+        }
     }
 
     @Override

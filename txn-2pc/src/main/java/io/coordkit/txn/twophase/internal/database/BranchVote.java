@@ -4,6 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.sql.RowUpdate;
+import io.coordkit.jdbc.internal.xa.XaSession;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.atomic.AtomicReference;
@@ -78,12 +79,18 @@ record BranchVote(
         return inTime(timeLeft, () -> includesCheck() ? prepareWithCheck(timeLeft.get()) : prepareByDriver());
     }
 
+    /** The caller's thread is blocked in the driver, so it can notice neither its timeout nor an interrupt by itself. */
     private <T> T inTime(Supplier<Duration> timeLeft, Call<T> call) throws XAException, SQLException {
-        if (!isForThisThread()) {
-            return call.run();
-        }
+        XaSession session = connection.session();
         AtomicReference<T> answer = new AtomicReference<>();
-        connection.session().within(timeLeft.get().plus(AFTER_TIMEOUT), () -> answer.set(call.run()));
+        XaSession.Calls vote = () -> answer.set(call.run());
+        if (isForThisThread()) {
+            session.unlessAbandoned(
+                    Thread.currentThread()::isInterrupted,
+                    () -> session.within(timeLeft.get().plus(AFTER_TIMEOUT), vote));
+        } else {
+            session.unlessAbandoned(requireNonNull(plan).isAbandoned(), vote);
+        }
         return requireNonNull(answer.get());
     }
 

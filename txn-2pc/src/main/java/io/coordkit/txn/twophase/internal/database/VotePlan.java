@@ -2,6 +2,7 @@ package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.internal.sql.RowUpdate;
 import java.time.Duration;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -10,23 +11,26 @@ import org.jspecify.annotations.Nullable;
  *
  * @param timeLeft the rest of the transaction's timeout
  * @param voter the thread that may make the call itself, which saves two thread switches. Such a call waits for its
- *     answer only until the transaction's timeout. Null to use a thread of the database
+ *     answer only until the transaction's timeout or an interrupt. Null to use a thread of the database
  * @param decision returns the insert of the decision, if the branch commits with it instead of preparing; otherwise null
+ * @param isAbandoned whether the caller has stopped waiting for a call on another thread, which is then cancelled
  */
 public record VotePlan(
         Supplier<Duration> timeLeft,
         @Nullable Thread voter,
-        @Nullable Supplier<RowUpdate> decision) {
+        @Nullable Supplier<RowUpdate> decision,
+        BooleanSupplier isAbandoned) {
     public static VotePlan prepare(Supplier<Duration> timeLeft) {
-        return new VotePlan(timeLeft, null, null);
+        return new VotePlan(timeLeft, null, null, () -> false);
     }
 
     public static VotePlan prepareOnThisThread(Supplier<Duration> timeLeft) {
-        return new VotePlan(timeLeft, Thread.currentThread(), null);
+        return new VotePlan(timeLeft, Thread.currentThread(), null, () -> false);
     }
 
     /** The branch prepares after all if the server rejects the insert. */
-    public static VotePlan decideOnThisThread(Supplier<Duration> timeLeft, Supplier<RowUpdate> insert) {
-        return new VotePlan(timeLeft, Thread.currentThread(), insert);
+    public static VotePlan decideOnThisThread(
+            Supplier<Duration> timeLeft, Supplier<RowUpdate> insert, BooleanSupplier isAbandoned) {
+        return new VotePlan(timeLeft, Thread.currentThread(), insert, isAbandoned);
     }
 }
