@@ -8,7 +8,6 @@ import io.coordkit.internal.logging.Throttle;
 import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.TxnException;
 import java.sql.SQLException;
-import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
@@ -24,6 +23,12 @@ import org.slf4j.Logger;
 public final class ServerFailures {
     /** The application can put any text there, for example by swapping two arguments of the constructor. */
     private static final Pattern SQL_STATE = Pattern.compile("[0-9A-Z]{5}");
+
+    private static final String LOGGED = "; its service has logged the cause";
+
+    /** Finds the text of {@link #forCaller} in a message. Released servers send it too, so it must not change. */
+    private static final Pattern REPORTED =
+            Pattern.compile(" failed with ([\\w$]{1,100}(?:, SQL state " + SQL_STATE + ")?)" + LOGGED);
 
     private final Logger log;
     private final String repetition;
@@ -48,14 +53,39 @@ public final class ServerFailures {
      * @param who what has failed, such as {@code participant}
      */
     public static String forCaller(String who, Throwable failure) {
-        List<Throwable> chain = Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(FailureText.MAX_CAUSES)
-                .toList();
-        String cause = chain.stream()
+        String cause = ofDatabase(failure).orElseGet(() -> rootName(failure));
+        return "The " + who + " failed with " + cause + LOGGED;
+    }
+
+    /**
+     * Names the cause of a failed call without any message, as in {@code PSQLException, SQL state 42P01}. For a remote
+     * call, this is the cause that the server has named by {@link #forCaller}.
+     */
+    public static String causeOfCall(Throwable failure) {
+        return ofDatabase(failure).or(() -> reported(failure)).orElseGet(() -> rootName(failure));
+    }
+
+    /** Returns the class and SQL state of the first exception in the chain of causes that has an SQL state. */
+    public static Optional<String> ofDatabase(Throwable failure) {
+        return chain(failure)
                 .flatMap(each -> sqlState(each).map(state -> name(each) + ", SQL state " + state).stream())
-                .findFirst()
-                .orElseGet(() -> name(chain.get(chain.size() - 1)));
-        return "The " + who + " failed with " + cause + "; its service has logged the cause";
+                .findFirst();
+    }
+
+    private static Optional<String> reported(Throwable failure) {
+        return chain(failure)
+                .flatMap(each ->
+                        REPORTED.matcher(String.valueOf(each.getMessage())).results())
+                .map(match -> match.group(1))
+                .findFirst();
+    }
+
+    private static String rootName(Throwable failure) {
+        return name(chain(failure).reduce(failure, (above, below) -> below));
+    }
+
+    private static Stream<Throwable> chain(Throwable failure) {
+        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(FailureText.MAX_CAUSES);
     }
 
     /** As {@link #forCaller}, but a log that rejects the query says why. That reason tells which setting is wrong. */

@@ -11,6 +11,11 @@ class ServerFailuresTest {
     private static void assertNamed(Throwable thrown, String cause) {
         assertThat(ServerFailures.forCaller("participant", new CallFailedException("A call failed", thrown)))
                 .isEqualTo("The participant failed with " + cause + "; its service has logged the cause");
+        assertThat(ServerFailures.causeOfCall(thrown)).as("of a local call").isEqualTo(cause);
+        assertThat(ServerFailures.causeOfCall(
+                        new IOException("500: " + ServerFailures.forCaller("participant", thrown))))
+                .as("of a remote call")
+                .isEqualTo(cause);
     }
 
     @Test

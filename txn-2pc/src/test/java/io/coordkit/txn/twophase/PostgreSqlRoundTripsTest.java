@@ -209,7 +209,10 @@ class PostgreSqlRoundTripsTest {
         TwoPhase coordinator = withOneConnection(shop.source());
         String line = "INSERT INTO line VALUES ('a')";
 
-        assertThat(run(coordinator, "one", tx -> write(tx, line))).isInstanceOf(Outcome.Aborted.class);
+        assertThat(run(coordinator, "one", tx -> write(tx, line)))
+                .isInstanceOfSatisfying(
+                        Outcome.Aborted.class,
+                        aborted -> assertThat(aborted.reason()).endsWith(" (PSQLException, SQL state 23503)"));
         assertThat(coordinator.abortCause("one").map(AbortCause::code)).contains(AbortCode.REFUSED);
         assertThat(shop.query("TABLE line")).isEmpty();
         assertThat(run(coordinator, "two", tx -> write(tx, line, insert("a")))).isInstanceOf(Outcome.Committed.class);

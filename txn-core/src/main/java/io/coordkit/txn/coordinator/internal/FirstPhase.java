@@ -319,7 +319,9 @@ final class FirstPhase {
 
         private void repeat(int attempt, String result, @Nullable Throwable failure) {
             if (called) {
-                missing(branch, Reason.of(failure), operation + " attempt " + attempt + ", " + result);
+                missing.put(
+                        branch.id(),
+                        MissingVote.after(branch, failure, operation + " attempt " + attempt + ", " + result));
             }
             Duration delay = runtime.delay(attempt);
             log.warn(

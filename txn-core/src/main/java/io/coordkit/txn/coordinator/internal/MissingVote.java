@@ -3,6 +3,7 @@ package io.coordkit.txn.coordinator.internal;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.ParticipantBusyException;
+import io.coordkit.txn.internal.ServerFailures;
 import io.coordkit.txn.spi.TxnBranch;
 import java.util.List;
 import java.util.concurrent.TimeoutException;
@@ -12,9 +13,20 @@ import org.jspecify.annotations.Nullable;
 /**
  * A branch that has not voted yes so far. Immutable.
  *
+ * @param cause the class and SQL state of the last attempt's exception; empty unless the reason is {@code FAILED}
  * @param details everything that is known about the missing vote, for the application's log
  */
-record MissingVote(TxnBranch branch, Reason reason, String details) {
+record MissingVote(TxnBranch branch, Reason reason, String cause, String details) {
+    MissingVote(TxnBranch branch, Reason reason, String details) {
+        this(branch, reason, "", details);
+    }
+
+    /** Describes a branch whose last call has ended without an answer. */
+    static MissingVote after(TxnBranch branch, @Nullable Throwable failure, String details) {
+        Reason reason = Reason.of(failure);
+        String cause = reason == Reason.FAILED && failure != null ? ServerFailures.causeOfCall(failure) : "";
+        return new MissingVote(branch, reason, cause, details);
+    }
 
     /** Why the vote is missing, in words that the caller of the transaction may show to customers. */
     enum Reason {
@@ -63,7 +75,8 @@ record MissingVote(TxnBranch branch, Reason reason, String details) {
     }
 
     private String forCaller() {
-        return "participant '" + branch.participant() + "' " + reason.text;
+        return "participant '" + branch.participant() + "' " + reason.text
+                + (cause.isEmpty() ? "" : " (" + cause + ")");
     }
 
     /** Describes the missing vote in one line, for the application's log. */

@@ -4,6 +4,7 @@ import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.internal.CallFailedException;
+import io.coordkit.txn.internal.ServerFailures;
 import io.coordkit.txn.spi.BranchReply;
 import java.sql.SQLException;
 import java.util.Objects;
@@ -35,7 +36,8 @@ public final class XaErrors {
 
     /**
      * The end of an abort's reason, if the branch has failed because of the server or the network: a timeout of the
-     * server, a lost connection, or too many prepared transactions. Otherwise empty.
+     * server, a lost connection, or too many prepared transactions. Otherwise the exception's class and SQL state, if
+     * there is one.
      */
     public static String because(Throwable failure) {
         Optional<String> limit = SqlFailureKind.exceededLimit(failure);
@@ -47,7 +49,9 @@ public final class XaErrors {
         }
         return causes(failure).anyMatch(XaErrors::isTooManyPrepared)
                 ? ", because its server has reached max_prepared_transactions"
-                : "";
+                : ServerFailures.ofDatabase(failure)
+                        .map(cause -> " (" + cause + ")")
+                        .orElse("");
     }
 
     private static Stream<Throwable> causes(Throwable failure) {
