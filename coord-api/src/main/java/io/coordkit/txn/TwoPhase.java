@@ -66,9 +66,10 @@ public interface TwoPhase extends TxnService {
          * <p>If a participant reaches no coordinator for a set time, it ends its branch by itself, so that its locks
          * are released. It commits if it has received the pre-commit, and rolls back otherwise.
          *
-         * <p><b>Not safe</b> when the network is cut: one participant may commit while another one rolls back. The
-         * transaction then needs an operator ({@link TxnAdmin#needingAttention}). A two-phase commit would keep the
-         * locks instead. Source: Dale Skeen, "Nonblocking Commit Protocols", 1981.
+         * <p><b>Not safe</b> in a network partition, or if the coordinator crashes and none takes over within that time:
+         * one participant may commit while another one rolls back. The transaction then needs an operator
+         * ({@link TxnAdmin#needingAttention}). A two-phase commit would keep the locks instead.
+         * Source: Dale Skeen, "Nonblocking Commit Protocols", 1981.
          */
         TwoPhaseCall threePhase();
 

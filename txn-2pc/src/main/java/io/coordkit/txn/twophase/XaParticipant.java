@@ -329,8 +329,8 @@ public final class XaParticipant<P> implements BranchEndpoint, WorkGate.Owner {
          * commits if it was told that all branches have voted yes, and rolls back otherwise. Other participants may do
          * the opposite.
          *
-         * <p>Choose a time that is longer than most network outages and process pauses, so that these do no harm. Also
-         * leave time for the decision, which may need several attempts to reach the branch.
+         * <p>Choose a time that is longer than most network outages, process pauses and restarts of the coordinators.
+         * Also leave time for the decision, which may need several attempts to reach the branch.
          *
          * @param silence how long a branch waits without any message before it ends by itself, 100 ms to 1 day
          */
