@@ -32,7 +32,7 @@ public final class SharedTimer {
 
     /** Completes the future with the value if it is incomplete after the timeout. Returns the same future. */
     public static <T extends @Nullable Object> CompletableFuture<T> completeAfter(
-            Duration timeout, T value, CompletableFuture<T> future) {
+            Duration timeout, @Nullable T value, CompletableFuture<T> future) {
         return unlessDone(timeout, future, () -> future.complete(value));
     }
 

@@ -1,5 +1,7 @@
 package io.coordkit.txn.twophase.internal.database;
 
+import static java.util.Objects.requireNonNull;
+
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.runner.CommitBlocker;
 import io.coordkit.jdbc.internal.runner.RestrictedConnection;
@@ -401,7 +403,7 @@ public final class XaBranch {
 
     /** Whether {@link #abort} would close the connection. */
     public boolean isActive() {
-        return state.get().isActive();
+        return requireNonNull(state.get()).isActive();
     }
 
     public boolean isPrepared() {
