@@ -1,23 +1,30 @@
 package io.coordkit.testkit.server;
 
 import io.coordkit.testkit.internal.SetUpSql;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.sql.ResultSet;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
 
 /**
  * A primary database server and its replica behind one address, as with a DNS name or a virtual IP. A test can switch
  * over once. The old primary then stays reachable and keeps its connections, but is read-only and gets no more changes.
  *
- * <p>Both servers run as processes, so they need the programs that {@link MariaDbServer} or {@link PostgreSqlServer}
- * names.
+ * <p>MariaDB and PostgreSQL run as processes, so they need the programs that {@link MariaDbServer} or
+ * {@link PostgreSqlServer} names. MySQL runs as {@link MySqlServer#start} does.
  *
  * <p>Thread-safe. The servers end in {@link #close()}, or when the JVM exits.
  */
 public final class SqlEndpoint implements AutoCloseable {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String ACCOUNT = "application";
+    private static final int NO_SUCH_CONNECTION = 1094;
 
     private final SqlServer first;
     private final SqlServer second;
@@ -31,22 +38,40 @@ public final class SqlEndpoint implements AutoCloseable {
 
     /** Starts two MariaDB servers, of which the second replicates the binary log of the first. */
     public static SqlEndpoint mariaDb() {
-        SqlEndpoint endpoint = start(
-                MariaDbServer.startProcess("--log-bin=bin", "--sync-binlog=1", "--server-id=1"),
-                primary -> MariaDbServer.startProcess("--log-bin=bin", "--sync-binlog=1", "--server-id=2"));
+        return replicating(id -> MariaDbServer.startProcess(
+                "--log-bin=bin", "--sync-binlog=1", "--log-slave-updates", "--server-id=" + id));
+    }
+
+    /** Starts two MySQL servers with GTIDs, of which the second replicates the binary log of the first. */
+    public static SqlEndpoint mySql() {
+        return replicating(id -> MySqlServer.startWith(
+                "--log-bin=bin", "--gtid-mode=ON", "--enforce-gtid-consistency=ON", "--server-id=" + id));
+    }
+
+    private static SqlEndpoint replicating(IntFunction<SqlServer> startWithId) {
+        SqlEndpoint endpoint = start(startWithId.apply(1), primary -> startWithId.apply(2));
         try {
-            run(endpoint.first, "CREATE USER " + ACCOUNT + "@'127.0.0.1'");
-            run(
-                    endpoint.second,
-                    "SET GLOBAL read_only = 1",
-                    "CHANGE MASTER TO MASTER_HOST = '127.0.0.1', MASTER_PORT = " + endpoint.first.port()
-                            + ", MASTER_USER = 'root', MASTER_USE_GTID = slave_pos",
-                    "START SLAVE");
+            SqlServer first = endpoint.first;
+            run(first, "CREATE USER " + ACCOUNT + " IDENTIFIED BY '" + first.credential("password") + "'");
+            if (first instanceof MySqlServer) {
+                run(first, "GRANT XA_RECOVER_ADMIN ON *.* TO " + ACCOUNT);
+            }
+            run(endpoint.second, "SET GLOBAL read_only = 1");
+            follow(endpoint.second, first);
             return endpoint;
         } catch (RuntimeException e) {
             endpoint.close();
             throw e;
         }
+    }
+
+    private static void follow(SqlServer replica, SqlServer primary) {
+        String source = replica instanceof MySqlServer
+                ? "CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = %d, SOURCE_USER = 'root',"
+                        + " SOURCE_PASSWORD = '%s', SOURCE_AUTO_POSITION = 1, GET_SOURCE_PUBLIC_KEY = 1"
+                : "CHANGE MASTER TO MASTER_HOST = '127.0.0.1', MASTER_PORT = %d, MASTER_USER = 'root',"
+                        + " MASTER_PASSWORD = '%s', MASTER_USE_GTID = current_pos";
+        run(replica, source.formatted(primary.port(), primary.credential("password")), "START REPLICA");
     }
 
     /** Starts a PostgreSQL server and an asynchronous streaming standby. */
@@ -77,7 +102,7 @@ public final class SqlEndpoint implements AutoCloseable {
     }
 
     /**
-     * Creates a database before the switchover, and returns its JDBC URL at the one address. On MariaDB, the URL has an
+     * Creates a database before the switchover, and returns its JDBC URL at the one address. On MySQL and MariaDB, the URL has an
      * ordinary account, because an administrator can write to a read-only server.
      */
     public String createDatabase(String name) {
@@ -85,16 +110,26 @@ public final class SqlEndpoint implements AutoCloseable {
         if (isPostgreSql()) {
             return url;
         }
-        run(first, "GRANT ALL ON " + name + ".* TO " + ACCOUNT + "@'127.0.0.1'");
+        run(first, "GRANT ALL ON " + name + ".* TO " + ACCOUNT);
         return url.replace("user=root", "user=" + ACCOUNT);
     }
 
     /** Waits until the second server has applied all changes of the first. */
     public void awaitReplicated() {
-        String hasApplied = isPostgreSql()
-                ? "SELECT (pg_last_wal_replay_lsn() >= '" + run(first, "SELECT pg_current_wal_flush_lsn()") + "')::INT"
-                : "SELECT MASTER_GTID_WAIT('" + run(first, "SELECT @@gtid_binlog_pos") + "', 1) = 0";
-        Await.until(() -> run(second, hasApplied).equals("1"), TIMEOUT, second + " to catch up");
+        awaitReplicated(first, second);
+    }
+
+    private void awaitReplicated(SqlServer primary, SqlServer replica) {
+        String hasApplied;
+        if (isPostgreSql()) {
+            hasApplied = "SELECT (pg_last_wal_replay_lsn() >= '" + run(primary, "SELECT pg_current_wal_flush_lsn()")
+                    + "')::INT";
+        } else if (primary instanceof MySqlServer) {
+            hasApplied = "SELECT WAIT_FOR_EXECUTED_GTID_SET('" + run(primary, "SELECT @@gtid_executed") + "', 1) = 0";
+        } else {
+            hasApplied = "SELECT MASTER_GTID_WAIT('" + run(primary, "SELECT @@gtid_binlog_pos") + "', 1) = 0";
+        }
+        Await.until(() -> run(replica, hasApplied).equals("1"), TIMEOUT, replica + " to catch up");
     }
 
     /** Makes the first server read-only, and then promotes the second. The address does not change its target. */
@@ -107,7 +142,77 @@ public final class SqlEndpoint implements AutoCloseable {
         } else {
             run(first, "SET GLOBAL read_only = 1");
             awaitReplicated();
-            run(second, "STOP SLAVE", "SET GLOBAL read_only = 0");
+            run(second, "STOP REPLICA", "SET GLOBAL read_only = 0");
+        }
+    }
+
+    /**
+     * Promotes the second server as the manual says. The application first loses its access to the first server, which
+     * can therefore {@link #rejoin}. The address does not change its target.
+     */
+    public void fenceAndPromote() {
+        if (isPostgreSql()) {
+            Path data = Path.of(run(first, "SHOW data_directory"));
+            awaitReplicated(); // a shutdown waits only for a standby that is connected
+            first.stop();
+            run(second, "SELECT pg_promote()");
+            try {
+                Files.createFile(data.resolve("standby.signal"));
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        } else {
+            run(first, "SET sql_log_bin = 0", "ALTER USER " + ACCOUNT + " ACCOUNT LOCK");
+            Await.until(this::endApplicationsConnections, TIMEOUT, first + " to end its connections");
+            promote();
+        }
+    }
+
+    /** Returns true if there were none. */
+    private boolean endApplicationsConnections() {
+        String ids = run(
+                first,
+                "SELECT COALESCE(GROUP_CONCAT(id), '') FROM information_schema.processlist WHERE user = '" + ACCOUNT
+                        + "'");
+        return ids.isEmpty()
+                || SetUpSql.run(first.jdbcUrl(""), "Could not end the connections to " + first, connection -> {
+                    for (String id : ids.split(",", -1)) {
+                        try (Statement statement = connection.createStatement()) {
+                            statement.execute("KILL " + id);
+                        } catch (SQLException e) {
+                            if (e.getErrorCode() != NO_SUCH_CONNECTION) {
+                                throw e;
+                            }
+                        }
+                    }
+                    return false;
+                });
+    }
+
+    /**
+     * Makes the first server a replica of the second, after {@link #fenceAndPromote}. Waits until it has caught up.
+     *
+     * @throws IllegalStateException if it does not catch up, or has transactions that the second server lacks
+     */
+    public void rejoin() {
+        if (isPostgreSql()) {
+            first.restart();
+            run(
+                    first,
+                    "ALTER SYSTEM SET primary_conninfo = 'host=127.0.0.1 port=%d user=%s password=%s'"
+                            .formatted(second.port(), PostgreSqlServer.USER, PostgreSqlServer.PASSWORD),
+                    "SELECT pg_reload_conf()");
+        } else {
+            follow(first, second);
+            run(first, "SET sql_log_bin = 0", "ALTER USER " + ACCOUNT + " ACCOUNT UNLOCK");
+        }
+        awaitReplicated(second, first);
+        if (first instanceof MySqlServer) { // the others do not follow a primary that lacks their position
+            String errant = run(
+                    second, "SELECT GTID_SUBTRACT('" + run(first, "SELECT @@gtid_executed") + "', @@gtid_executed)");
+            if (!errant.isEmpty()) {
+                throw new IllegalStateException(first + " has errant transactions: " + errant);
+            }
         }
     }
 
