@@ -32,8 +32,8 @@ class RoundTripsTest {
             new Row("transaction with a message with a key, until deleted", 6, 9, UsualCalls::messageWithKey),
             new Row("the same without a key", 5, 8, UsualCalls::messageWithoutKey),
             new Row("transaction with a message and a signal for others", 5, 8, UsualCalls::forOtherProcesses),
-            new Row("two-phase commit, two databases, until committed", 7, 11, UsualCalls::twoPhase),
-            new Row("the same with lazy-begin", 5, 11, UsualCalls::twoPhaseWithLazyBegin),
+            new Row("two-phase commit, two databases, until committed", 7, 13, UsualCalls::twoPhase),
+            new Row("the same with lazy-begin", 5, 13, UsualCalls::twoPhaseWithLazyBegin),
             new Row("free lock, acquire and release", 2, 2, UsualCalls::freeLock));
 
     private static final int LEAST_RUNS = 3;

@@ -57,7 +57,7 @@ final class GuardRowWait {
     /** The coordinator and the deadline tell this run of the transaction from an earlier one with the same gid. */
     private boolean check() {
         BranchXid own = branch.xid();
-        Optional<BranchXid> found = database.findPrepared(BranchName.of(own))
+        Optional<BranchXid> found = database.findForVote(BranchName.of(own))
                 .filter(xid -> xid.coordinator().equals(own.coordinator())
                         && xid.deadline().equals(own.deadline()));
         boolean ends = found.isPresent() && preparedElsewhere.complete(found);

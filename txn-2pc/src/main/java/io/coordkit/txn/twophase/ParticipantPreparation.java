@@ -113,7 +113,7 @@ final class ParticipantPreparation<P> {
     private BranchReply prepare(BranchCall call, @Nullable MultiHold holds) {
         BranchName name = BranchName.of(call);
         // A first attempt does not ask the database. It waits for the guard row of a branch that another process holds.
-        Optional<BranchXid> prepared = call.attempt() > 1 ? database.findPrepared(name) : heldForeign(call);
+        Optional<BranchXid> prepared = call.attempt() > 1 ? database.findForVote(name) : heldForeign(call);
         if (prepared.isPresent()) {
             return repeated(call, prepared);
         }

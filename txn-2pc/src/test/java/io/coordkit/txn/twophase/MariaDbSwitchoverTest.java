@@ -11,7 +11,7 @@ import org.jdbi.v3.core.JdbiException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-class MariaDbSwitchoverTest extends SwitchoverCases {
+class MariaDbSwitchoverTest extends BinlogSwitchoverCases {
     MariaDbSwitchoverTest() {
         super(SqlEndpoint.mariaDb());
     }
@@ -19,8 +19,7 @@ class MariaDbSwitchoverTest extends SwitchoverCases {
     @Test
     @Tag("topology")
     void anAccountThatMayWriteToAReadOnlyServer_endsItsCommitsThere() throws Exception {
-        XaDatabase asRoot = XaDatabase.of("shop", XaSources.of(endpoint.first().jdbcUrl(shop.name())));
-        TwoPhase coordinator = shop.open(shop.builder(asRoot, false).scanEvery(ONLY_AT_START));
+        TwoPhase coordinator = asAdministrator();
         endpoint.promote();
 
         commitAfter(

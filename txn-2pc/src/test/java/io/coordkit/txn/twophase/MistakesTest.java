@@ -160,7 +160,10 @@ public class MistakesTest {
             mistake(
                     "does not find what is prepared",
                     "X20 X23 X25 X26",
-                    in("twophase.internal.database.OpenDatabase", named("findPrepared"), empty())),
+                    in(
+                            "twophase.internal.database.OpenDatabase",
+                            named("findPrepared").or(named("findForVote")),
+                            empty())),
             mistake(
                     "commits whatever is said",
                     "X21 X27 X33",

@@ -52,7 +52,7 @@ abstract class SwitchoverCases {
         }
     }
 
-    private XaDatabase database() {
+    final XaDatabase database() {
         return XaDatabase.of("shop", shop.source());
     }
 
@@ -94,6 +94,23 @@ abstract class SwitchoverCases {
 
     static void commit(TwoPhase coordinator, String gid) throws InterruptedException {
         assertThat(run(coordinator, gid, tx -> write(tx, insert(gid)))).isInstanceOf(Outcome.Committed.class);
+    }
+
+    @Test
+    @Tag("topology")
+    void afterTheManualsProcedure_noTransferIsHalfLost_andTheOldPrimaryRejoins() throws Exception {
+        try (PausedTransfers transfers = new PausedTransfers(shop)) {
+            transfers.assertWholeAfter(() -> {
+                endpoint.fenceAndPromote();
+                endpoint.leadTo(endpoint.second());
+            });
+        }
+
+        endpoint.rejoin();
+
+        String balances = "SELECT balance FROM account ORDER BY id";
+        assertThat(query(endpoint.first(), balances)).isEqualTo(query(endpoint.second(), balances));
+        assertThat(query(endpoint.first(), shop.listPrepared())).isEmpty();
     }
 
     @Test

@@ -97,6 +97,11 @@ final class TestShop implements AutoCloseable {
                 .withHandle(db -> db.select(sql).mapTo(String.class).list());
     }
 
+    /** The query that lists the prepared branches of a server. */
+    String listPrepared() {
+        return url.startsWith("jdbc:postgresql:") ? "SELECT gid FROM pg_prepared_xacts" : "XA RECOVER";
+    }
+
     List<String> items() {
         return query("SELECT id FROM item ORDER BY id");
     }

@@ -42,7 +42,7 @@ final class BranchPreparation {
         if (branch == null && readOnly.contains(xid)) {
             return new BranchReply.ReadOnly(); // the first answer was lost
         }
-        if (branch == null && prepared.contains(xid)) {
+        if (branch == null && prepared.findForVote(xid::equals).isPresent()) {
             prepared.awaitReplicated();
             return new BranchReply.Done();
         }
@@ -60,6 +60,8 @@ final class BranchPreparation {
             return new BranchReply.Done();
         } catch (XaBranch.BusyException e) {
             throw XaErrors.unanswered(database, branch.nameOfVote(), xid, e);
+        } catch (BranchVote.ReadOnlyServerException e) {
+            return refuseAsReadOnly(branch, e.isOnlyVote);
         } catch (XAException e) {
             // The connection's state is unknown. Closing it rolls the branch back, unless the branch is prepared.
             open.discard(branch);
@@ -78,5 +80,18 @@ final class BranchPreparation {
             }
             throw XaErrors.unanswered(database, branch.nameOfVote(), xid, e);
         }
+    }
+
+    /** @param isOnlyVote if false, the transaction may still commit, so only its abort may roll the branch back */
+    private BranchReply refuseAsReadOnly(XaBranch branch, boolean isOnlyVote) {
+        boolean isRolledBack = isOnlyVote && open.forget(branch);
+        open.discard(branch);
+        log.warn(
+                "{} votes no, because the server of database '{}' has become read-only, as in a switchover. {}",
+                branch.xid(),
+                database,
+                isRolledBack ? "It is rolled back" : PreparedBranches.staysPrepared(branch.xid()));
+        return new BranchReply.Refused(
+                BranchReply.Code.BUSINESS, "database '" + database + "' became read-only before it could vote");
     }
 }

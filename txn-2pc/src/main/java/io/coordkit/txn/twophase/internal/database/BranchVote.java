@@ -22,6 +22,7 @@ record BranchVote(
         PooledXa connection,
         BranchXid xid,
         boolean readOnly,
+        PreparedBranches prepared,
         @Nullable VotePlan plan) {
     /** Leaves the server time to answer the cancel that is sent at the transaction's timeout. */
     private static final Duration AFTER_TIMEOUT = Duration.ofMillis(250);
@@ -104,6 +105,30 @@ record BranchVote(
             connection.xa().rollback(xid); // this releases its locks
             return Result.READ_ONLY;
         }
-        return connection.xa().prepare(xid) == XAResource.XA_RDONLY ? Result.READ_ONLY : Result.PREPARED;
+        if (connection.xa().prepare(xid) == XAResource.XA_RDONLY) {
+            return Result.READ_ONLY;
+        }
+        ReadOnlyFlags flags = connection.flags();
+        if (flags != null
+                && !readOnly
+                && flags.haveTurnedReadOnly(connection.session())
+                && !prepared.isWritableServerOf(connection)) {
+            throw new ReadOnlyServerException(plan != null);
+        }
+        return Result.PREPARED;
+    }
+
+    /** The server has prepared the branch, but has become read-only. See {@link ReadOnlyFlags}. */
+    static final class ReadOnlyServerException extends XAException {
+        private static final long serialVersionUID = 1L;
+
+        /** False for a participant's branch. Another instance may have listed it in time, and voted yes. */
+        final boolean isOnlyVote;
+
+        ReadOnlyServerException(boolean isOnlyVote) {
+            super("its server has become read-only");
+            this.errorCode = XAException.XAER_RMERR;
+            this.isOnlyVote = isOnlyVote;
+        }
     }
 }

@@ -69,6 +69,7 @@ final class H2Xa implements XaServer {
                 "",
                 null,
                 false,
+                null,
                 null);
     }
 

@@ -1,5 +1,7 @@
 package io.coordkit.txn.twophase.internal.database;
 
+import static java.util.Objects.requireNonNull;
+
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.xa.XaSession;
@@ -84,6 +86,7 @@ final class MySqlXa implements XaServer {
     @Override
     public PooledXa open(XaSession session) throws SQLException {
         String token = UUID.randomUUID().toString();
+        String flags = ReadOnlyFlags.expression(isMariaDb);
         session.execute("SET SESSION wait_timeout = " + idleTimeout.toSeconds());
         return session.one(
                 row -> new PooledXa(
@@ -96,8 +99,9 @@ final class MySqlXa implements XaServer {
                         "SET ROLE " + quoted(row.getString(2)),
                         null,
                         false,
-                        null),
-                "SELECT CONNECTION_ID(), CURRENT_ROLE(), GET_LOCK(CONCAT('" + LOCK_PREFIX
+                        null,
+                        new ReadOnlyFlags(flags, row.getString(3))),
+                "SELECT CONNECTION_ID(), CURRENT_ROLE(), " + flags + ", GET_LOCK(CONCAT('" + LOCK_PREFIX
                         + "', CONNECTION_ID()), 0), GET_LOCK(?, 0)",
                 LOCK_PREFIX + token);
     }
@@ -121,9 +125,16 @@ final class MySqlXa implements XaServer {
     }
 
     @Override
+    public boolean isOnSameServer(Statements sql, PooledXa other) throws SQLException {
+        return holds(sql, other.number(), LOCK_PREFIX + other.token());
+    }
+
+    @Override
     public void start(PooledXa connection, BranchXid xid, boolean readOnly) throws XAException, SQLException {
         if (readOnly) {
             setReadOnly(connection.session(), true);
+        } else {
+            requireNonNull(connection.flags()).refresh(connection.session());
         }
         connection.xa().start(xid, XAResource.TMNOFLAGS);
     }
@@ -192,7 +203,7 @@ final class MySqlXa implements XaServer {
      * Ends the connection with that number if it holds the named lock. Returns false if there is no such connection.
      */
     private static boolean kill(Statements sql, long number, String lock) throws SQLException {
-        if (sql.one(row -> row.getLong(1), "SELECT IS_USED_LOCK(?)", lock) != number) {
+        if (!holds(sql, number, lock)) {
             return false;
         }
         try {
@@ -204,6 +215,10 @@ final class MySqlXa implements XaServer {
             }
             throw e;
         }
+    }
+
+    private static boolean holds(Statements sql, long number, String lock) throws SQLException {
+        return sql.one(row -> row.getLong(1), "SELECT IS_USED_LOCK(?)", lock) == number;
     }
 
     @Override

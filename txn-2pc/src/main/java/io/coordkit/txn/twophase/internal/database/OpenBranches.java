@@ -29,6 +29,7 @@ final class OpenBranches {
     private final DatabaseRegistration registration;
     private final XaPool<PooledXa> pool;
     private final AbandonedSessions abandoned;
+    private final PreparedBranches prepared;
     private final ConcurrentMap<Key, XaBranch> open = new ConcurrentHashMap<>();
 
     /** An XA id as the transaction log stores it. A call finds its branch by this key without parsing the id. */
@@ -39,11 +40,16 @@ final class OpenBranches {
     }
 
     OpenBranches(
-            String database, DatabaseRegistration registration, XaPool<PooledXa> pool, AbandonedSessions abandoned) {
+            String database,
+            DatabaseRegistration registration,
+            XaPool<PooledXa> pool,
+            AbandonedSessions abandoned,
+            PreparedBranches prepared) {
         this.database = database;
         this.registration = registration;
         this.pool = pool;
         this.abandoned = abandoned;
+        this.prepared = prepared;
     }
 
     /**
@@ -78,7 +84,7 @@ final class OpenBranches {
             throws XAException, SQLException {
         try {
             BranchXid xid = naming.name(connection.number()).ownedBy(registration.owner());
-            XaBranch branch = XaBranch.begin(connection, xid, registration.server(), readOnly, timeLeft);
+            XaBranch branch = XaBranch.begin(connection, xid, prepared, readOnly, timeLeft);
             open.put(Key.of(branch), branch);
             return branch;
         } catch (RuntimeException e) {
@@ -113,21 +119,25 @@ final class OpenBranches {
     }
 
     /**
-     * Rolls back a branch. Does nothing if the branch is prepared, because its transaction may already be decided.
+     * Rolls back a branch. Does nothing if the branch has voted yes, because its transaction may already be decided.
      *
      * <p>The branch may have failed because its server is no longer the primary. So the server is asked whether it is
      * read-only. The branch's error cannot tell, because a write in a read-only branch fails in the same way.
+     *
+     * @return whether the server has confirmed the rollback
      */
-    void forget(XaBranch branch) {
+    boolean forget(XaBranch branch) {
         if (branch.isPrepared()) {
-            return;
+            return false;
         }
         try {
             branch.rollback();
             release(branch, pool::isUsable);
+            return true;
         } catch (XAException e) {
             log.debug("{}: its connection is closed, which rolls it back: {}", branch.xid(), XaErrors.reason(e));
             discard(branch);
+            return false;
         }
     }
 

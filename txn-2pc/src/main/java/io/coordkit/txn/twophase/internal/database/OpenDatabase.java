@@ -30,6 +30,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadPoolExecutor;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
@@ -73,8 +74,8 @@ public final class OpenDatabase implements BranchEndpoint {
                 session -> lazyBegin ? server().openForLazyBegin(session) : server().open(session),
                 database.maxConnections(),
                 database.patience());
-        this.open = new OpenBranches(name, registration, pool, abandoned);
         this.prepared = new PreparedBranches(name, registration, connections);
+        this.open = new OpenBranches(name, registration, pool, abandoned, prepared);
         this.preparation = new BranchPreparation(name, open, prepared);
         this.completion = new BranchCompletion(name, registration, open, prepared);
         this.workers = Threads.ofOpener().pool("coordkit-xa-" + name, database.maxConnections(), QUEUE);
@@ -337,8 +338,17 @@ public final class OpenDatabase implements BranchEndpoint {
     /** As {@link #findPrepared(BranchName)}. For {@code ofPrimary}, see {@link PreparedBranches#list(boolean)}. */
     public Optional<BranchXid> findPrepared(BranchName branch, boolean ofPrimary) {
         return Stream.concat(open.prepared().stream(), Stream.of(0).flatMap(any -> prepared.list(ofPrimary).stream()))
-                .filter(xid -> isOurs(xid) && BranchName.of(xid).equals(branch))
+                .filter(named(branch))
                 .findFirst();
+    }
+
+    /** As {@link #findPrepared(BranchName)}, for a caller that then votes yes. See {@link PreparedBranches#findForVote}. */
+    public Optional<BranchXid> findForVote(BranchName branch) {
+        return open.prepared().stream().filter(named(branch)).findFirst().or(() -> prepared.findForVote(named(branch)));
+    }
+
+    private Predicate<BranchXid> named(BranchName branch) {
+        return xid -> isOurs(xid) && BranchName.of(xid).equals(branch);
     }
 
     /** A query on one connection of the database. */

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param beginsLazily whether a branch that may write begins with its first statement, see {@link
  *     XaServer#openForLazyBegin}
  * @param decidingCommit null if no branch on this connection can commit together with its transaction's decision
+ * @param flags null unless the server is MySQL or MariaDB
  */
 record PooledXa(
         XaServer server,
@@ -34,7 +35,8 @@ record PooledXa(
         String ownRole,
         @Nullable CheckedPrepare checkedPrepare,
         boolean beginsLazily,
-        @Nullable PostgresDecidingCommit decidingCommit)
+        @Nullable PostgresDecidingCommit decidingCommit,
+        @Nullable ReadOnlyFlags flags)
         implements XaPool.Member {
     /** Does {@link XaServer#requireCommittable}, {@link XaServer#restoreRole} and the prepare in one round trip. */
     @FunctionalInterface

@@ -162,7 +162,7 @@ final class PostgresXa implements XaServer {
                 ? PostgresDecidingCommit.of(session, xa, idleTimeout, check.orElse(""))
                         .orElse(null)
                 : null;
-        return new PooledXa(this, session, xa, forBody, 0, "", ownRole, checkedPrepare, beginsLazily, deciding);
+        return new PooledXa(this, session, xa, forBody, 0, "", ownRole, checkedPrepare, beginsLazily, deciding, null);
     }
 
     private static Optional<String> ownRoleWithoutPlan(Statements sql) throws SQLException {

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase.internal.database;
 
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.xa.ControlConnections;
 import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.txn.TxnException;
@@ -7,8 +8,10 @@ import io.coordkit.txn.spi.BranchReply;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import javax.transaction.xa.XAException;
 import org.jspecify.annotations.Nullable;
@@ -23,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>After a switchover, the old primary does not list the branches of the new one. So "not listed" proves a commit only
  * if the same connection then finds the server writable. A rollback needs no proof, because a scan finds its branch
- * later. Thread-safe.
+ * later. For the same reason, a rollback counts as done if a read-only server rejects it, as MariaDB does. Thread-safe.
  */
 final class PreparedBranches {
     private static final Logger log = LoggerFactory.getLogger(PreparedBranches.class);
@@ -57,8 +60,23 @@ final class PreparedBranches {
      * @throws TxnException if the database does not answer, or if {@code ofPrimary} is set and the server is read-only
      */
     List<BranchXid> list(boolean ofPrimary) {
+        return list(listed -> ofPrimary);
+    }
+
+    /**
+     * Finds a branch for a repeated prepare. A read-only server may have prepared it too late for its successor.
+     *
+     * @throws TxnException if the database does not answer, or if a read-only server lists the branch
+     */
+    Optional<BranchXid> findForVote(Predicate<BranchXid> wanted) {
+        return list(listed -> listed.stream().anyMatch(wanted)).stream()
+                .filter(wanted)
+                .findFirst();
+    }
+
+    private List<BranchXid> list(Predicate<List<BranchXid>> needsPrimary) {
         try {
-            List<BranchXid> listed = connections.run(free -> list(free, ofPrimary));
+            List<BranchXid> listed = connections.run(free -> list(free, needsPrimary));
             heldElsewhere.retainAll(listed);
             return listed;
         } catch (SQLException | XAException e) {
@@ -67,12 +85,24 @@ final class PreparedBranches {
         }
     }
 
-    private List<BranchXid> list(XaSession free, boolean ofPrimary) throws SQLException, XAException {
+    private List<BranchXid> list(XaSession free, Predicate<List<BranchXid>> needsPrimary)
+            throws SQLException, XAException {
         List<BranchXid> listed = registration.server().inDoubt(free);
-        if (ofPrimary && connections.isReadOnly(free) && !registration.names().acceptsWrites(free)) {
+        if (needsPrimary.test(listed)
+                && connections.isReadOnly(free)
+                && !registration.names().acceptsWrites(free)) {
             throw XaErrors.readOnly(database);
         }
         return listed;
+    }
+
+    /**
+     * Whether the server of a branch's connection accepts this account's writes. Asks on another connection, because
+     * MariaDB rejects the probe on one that has a prepared branch. False if the address leads to another server by now.
+     */
+    boolean isWritableServerOf(PooledXa branch) throws SQLException {
+        return connections.run(free -> branch.server().isOnSameServer(free, branch)
+                && registration.names().acceptsWrites(free));
     }
 
     /** @throws TxnException if the database does not answer */
@@ -112,7 +142,7 @@ final class PreparedBranches {
                     heldElsewhere.remove(xid);
                     return new BranchReply.Done();
                 }
-                if (!list(free, commit).contains(xid)) {
+                if (!list(free, listed -> commit).contains(xid)) {
                     heldElsewhere.remove(xid);
                     if (commit) {
                         registration.awaitReplicated(free);
@@ -158,8 +188,23 @@ final class PreparedBranches {
                 log.debug("{} had changed nothing and ended with its connection", xid);
                 return true;
             }
+            if (!commit && SqlFailureKind.of(e) == SqlFailureKind.READ_ONLY) {
+                log.warn(
+                        "{} is aborted, but the read-only server of database '{}' has rejected its rollback. {}",
+                        xid,
+                        database,
+                        staysPrepared(xid));
+                return true;
+            }
             throw e;
         }
+    }
+
+    /** Tells the operator about a branch that a read-only server keeps. */
+    static String staysPrepared(BranchXid xid) {
+        return "It may stay prepared on that server, where its locks can block replication. Its XID is '" + xid.gid()
+                + "','" + xid.qualifier() + "'," + xid.getFormatId()
+                + ". If the server becomes a replica, and its primary has never had this branch, roll it back there";
     }
 
     /**

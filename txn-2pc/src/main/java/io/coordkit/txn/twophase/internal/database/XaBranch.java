@@ -74,14 +74,15 @@ public final class XaBranch {
         READ_ONLY
     }
 
-    private XaBranch(PooledXa connection, BranchXid xid, XaServer server, boolean readOnly, Duration timeLeft) {
+    private XaBranch(
+            PooledXa connection, BranchXid xid, PreparedBranches prepared, boolean readOnly, Duration timeLeft) {
         this.connection = connection;
         this.xid = xid;
         this.payload = xid.payload();
         this.timeLeftAtBegin = timeLeft;
-        this.server = server;
+        this.server = connection.server();
         this.readOnly = readOnly;
-        this.vote = new BranchVote(connection, xid, readOnly, null);
+        this.vote = new BranchVote(connection, xid, readOnly, prepared, null);
         this.watch = new SessionWatch(connection.forBody(), server);
         this.blocker = new CommitBlocker(watch.connection(), xid.gid(), inDoubt -> {});
         this.lent = new RestrictedConnection(watch.connection(), blocker);
@@ -92,10 +93,11 @@ public final class XaBranch {
      *
      * @param readOnly whether the branch should only read; it then ends with its vote, unless it has changed something
      */
-    static XaBranch begin(PooledXa connection, BranchXid xid, XaServer server, boolean readOnly, Duration timeLeft)
+    static XaBranch begin(
+            PooledXa connection, BranchXid xid, PreparedBranches prepared, boolean readOnly, Duration timeLeft)
             throws XAException, SQLException {
-        connection.session().within(timeLeft, () -> server.start(connection, xid, readOnly));
-        return new XaBranch(connection, xid, server, readOnly, timeLeft);
+        connection.session().within(timeLeft, () -> connection.server().start(connection, xid, readOnly));
+        return new XaBranch(connection, xid, prepared, readOnly, timeLeft);
     }
 
     public boolean isReadOnly() {
@@ -206,7 +208,7 @@ public final class XaBranch {
      * trip. The XA end is left to it too, because the votes of all branches run at the same time.
      */
     public void finishBody(VotePlan plan) throws XAException {
-        BranchVote planned = new BranchVote(connection, xid, readOnly, plan);
+        BranchVote planned = new BranchVote(connection, xid, readOnly, vote.prepared(), plan);
         finish(planned.includesCheck());
         if (planned.decides()) {
             leaveActive(State.IDLE); // it stays open until its vote; PostgreSQL needs no XA end

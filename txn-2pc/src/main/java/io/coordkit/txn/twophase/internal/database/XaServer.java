@@ -73,6 +73,11 @@ public interface XaServer {
      */
     boolean endConnection(Statements sql, PooledXa other) throws SQLException;
 
+    /** Whether a connection is known to lead to the same server as another, open connection of this process. */
+    default boolean isOnSameServer(Statements sql, PooledXa other) throws SQLException {
+        return false;
+    }
+
     /**
      * Begins a branch.
      *
