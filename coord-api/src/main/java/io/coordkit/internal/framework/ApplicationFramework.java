@@ -129,6 +129,13 @@ public interface ApplicationFramework {
     default void markRollbackOnly(DataSource source, Connection connection) {}
 
     /**
+     * Unbinds the handles of each {@link JoiningSource} from this thread, at the end of a two-phase body.
+     *
+     * @param flushes whether to send delayed writes first
+     */
+    default void releaseHandles(boolean flushes) {}
+
+    /**
      * A transaction with the application's code, as a framework drives it. The framework first says whether it can
      * use a lent connection. Then it calls {@link #work}, {@link #beforeCommit}, {@link #allowEnd} and {@link #ended}.
      */

@@ -19,23 +19,33 @@ public final class WatchedConnection {
     private WatchedConnection() {}
 
     public static Connection of(Connection connection, Check check) {
-        return (Connection) watched(Connection.class, connection, check);
+        return (Connection) watched(Connection.class, connection, check, false, null);
     }
 
-    private static Object watched(Class<?> type, Object target, Check check) {
+    /** As {@link #of}, but checks a prepared statement whenever it runs, and not when it is prepared. */
+    public static Connection atEachRun(Connection connection, Check check) {
+        return (Connection) watched(Connection.class, connection, check, true, null);
+    }
+
+    private static Object watched(
+            Class<?> type, Object target, Check check, boolean atEachRun, @Nullable String prepared) {
         return Proxy.newProxyInstance(
                 WatchedConnection.class.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
-                    if (method.getName().equals("equals")) {
+                    String name = method.getName();
+                    if (name.equals("equals")) {
                         return proxy == arguments[0];
                     }
                     String sql = sql(method, arguments);
-                    if (sql != null) {
-                        check.run(sql);
+                    boolean runs = name.startsWith("execute") || name.equals("addBatch");
+                    String checked = sql == null && runs ? prepared : sql;
+                    if (checked != null && (runs || !atEachRun)) {
+                        check.run(checked);
                     }
                     try {
                         Object result = method.invoke(target, arguments);
-                        return method.getReturnType() == Statement.class
-                                ? watched(Statement.class, result, check)
+                        Class<?> made = method.getReturnType();
+                        return made == Statement.class || (atEachRun && Statement.class.isAssignableFrom(made))
+                                ? watched(made, result, check, atEachRun, sql)
                                 : result;
                     } catch (InvocationTargetException e) {
                         throw e.getTargetException();

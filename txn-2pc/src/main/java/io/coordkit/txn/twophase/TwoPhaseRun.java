@@ -230,7 +230,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
     private <T> T asCurrent(TwoPhaseBody<T> body, XaTransaction tx) {
         current.set(tx);
         try {
-            T value = BodyFailures.call(body, tx);
+            T value = JoinedBody.call(body, tx);
             tx.requireWhole();
             return value;
         } finally {

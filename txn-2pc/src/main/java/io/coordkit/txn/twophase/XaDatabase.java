@@ -2,9 +2,12 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.config.internal.TwoPhaseSetting;
 import io.coordkit.internal.logging.LogText;
+import io.coordkit.jdbc.internal.runner.JoiningDataSource;
 import io.coordkit.txn.TwoPhaseTransaction;
 import io.coordkit.txn.spi.TxnNames;
 import java.time.Duration;
+import java.util.Objects;
+import javax.sql.DataSource;
 import javax.sql.XADataSource;
 import org.jdbi.v3.core.Jdbi;
 
@@ -83,6 +86,26 @@ public record XaDatabase(
      */
     public static Jdbi jdbi(TwoPhaseTransaction tx, String name) {
         return BranchHandles.on(tx.connection(name));
+    }
+
+    /**
+     * Returns a data source through which unchanged {@code JdbcTemplate}, MyBatis and Jdbi code takes part in two-phase
+     * commits. On the thread of a transaction's body, its connections are handles to that transaction's branch. In a
+     * step or in local work on the same pool, they are handles to that transaction. Elsewhere they come from the pool.
+     * Needs no open coordinator, and does not connect yet. Thread-safe.
+     *
+     * <p>A handle simulates auto-commit, which is initially on. {@code close}, {@code commit} and {@code setReadOnly} do
+     * not reach the database, but savepoints do. {@code rollback}, or {@code close} with uncommitted writes, aborts the
+     * whole transaction. These calls throw an {@link java.sql.SQLException}: the begin of a second local transaction
+     * while one is open, a request for a higher isolation level, and a write in the body on a connection that was
+     * borrowed before it.
+     *
+     * @param name the name under which the coordinator knows the database
+     * @param pool the application's pool for that same database. The result never closes it
+     */
+    public static DataSource joining(String name, DataSource pool) {
+        TxnNames.participant(name);
+        return new JoiningDataSource(name, Objects.requireNonNull(pool, "pool"));
     }
 
     /** A copy with another maximum number of connections. */

@@ -131,6 +131,10 @@ public final class XaTransaction implements TwoPhaseTransaction {
         return database.jdbi(this);
     }
 
+    boolean hasDatabase(String resource) {
+        return databases.containsKey(resource);
+    }
+
     private OpenDatabase database(String resource) {
         OpenDatabase database = databases.get(resource);
         if (database == null) {

@@ -184,6 +184,7 @@ final class OpenOutbox implements Outbox, WorkGate.Owner, HealthSource {
     @Override
     public <T extends @Nullable Object> T inTransaction(Work<T> work) throws SQLException {
         requireOpen();
+        transactions.callers().requireNoJoinedBody("outbox.inTransaction", "Call send without it");
         return transactions.run("outbox.inTransaction", local -> {
             local.allowImplicitCommits();
             return work.run(local.connection());

@@ -51,6 +51,7 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     public <I> SagaRun start(Saga<I> definition, String id, I input) {
         RegisteredDefinition<?> registered = definitionOf(definition);
         SagaRow row = newRow(registered, definition, id, input);
+        engine.transactions.requireNoJoinedBody("sagas.start", "Call startInTransaction");
         insideSteps.began("Saga", id);
         StepPool pool = registered.pools().get(0);
         if (!pool.tryEnter(false)) {

@@ -2,6 +2,7 @@ package io.coordkit.jdbc.internal;
 
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.assembly.PoolReserve;
+import io.coordkit.internal.framework.JoiningSource;
 import io.coordkit.jdbc.internal.pool.ConnectionUse;
 import io.coordkit.jdbc.internal.pool.KnownPool;
 import io.coordkit.jdbc.internal.pool.ReservedConnections;
@@ -39,17 +40,18 @@ public final class KitSpares implements PoolReserve {
 
     private static List<ReservedConnections.Share> join(ConnectionBorrower client, PartContext context) {
         List<ReservedConnections.Share> kept = new ArrayList<>();
-        KnownPool.started(client.source(), context.poolSize()).ifPresent(pool -> {
-            client.joinReserved(pool, ConnectionUse.STATEMENTS).ifPresent(kept::add);
-            // On a smaller pool, only parts that run the application's code take this one. JTA cannot use it.
-            if (client.framework().isEmpty()
-                    && ReservedConnections.mostOf(pool.size()) >= ConnectionUse.values().length) {
-                client.joinReserved(pool, ConnectionUse.USER_CODE).ifPresent(kept::add);
-            }
-            if (pool.joinsJta()) {
-                readSearchPath(client, context);
-            }
-        });
+        KnownPool.started(JoiningSource.poolOf(client.source()), context.poolSize())
+                .ifPresent(pool -> {
+                    client.joinReserved(pool, ConnectionUse.STATEMENTS).ifPresent(kept::add);
+                    // On a smaller pool, only parts that run the application's code take this one. JTA cannot use it.
+                    if (client.framework().isEmpty()
+                            && ReservedConnections.mostOf(pool.size()) >= ConnectionUse.values().length) {
+                        client.joinReserved(pool, ConnectionUse.USER_CODE).ifPresent(kept::add);
+                    }
+                    if (pool.joinsJta()) {
+                        readSearchPath(client, context);
+                    }
+                });
         return kept;
     }
 

@@ -5,6 +5,7 @@ import io.coordkit.internal.ModuleVersions;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.framework.JoiningSource;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.DatabaseStartFailure;
 import io.coordkit.internal.sql.SqlFailureKind;
@@ -46,6 +47,7 @@ public final class SqlClient {
     private static final SqlRetryPolicy AT_START =
             new SqlRetryPolicy(Duration.ofSeconds(2), 1, SqlClient::isWorthAnotherStart);
 
+    private final DataSource source;
     private final ConnectionBorrower connections;
     private final String database;
     private final SameDatabase sameDatabase;
@@ -64,7 +66,8 @@ public final class SqlClient {
     /** For a part that may belong to a described service. */
     public SqlClient(DataSource source, String database, PartContext context) {
         ModuleVersions.requireOneVersion();
-        this.connections = new ConnectionBorrower(source, context);
+        this.source = source;
+        this.connections = new ConnectionBorrower(JoiningSource.poolOf(source), context);
         this.database = database;
         this.part = context.orNamed(database.replaceFirst(" jdbc:.*", "").toLowerCase(Locale.ROOT));
         this.sameDatabase = new SameDatabase(sqlExecutor(ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE));
@@ -170,7 +173,7 @@ public final class SqlClient {
      * The data source, by which a framework finds its transactions. Only a {@link SqlExecutor} borrows its connections.
      */
     public DataSource source() {
-        return connections.source();
+        return source;
     }
 
     /** The beginning of messages. */
@@ -180,7 +183,8 @@ public final class SqlClient {
 
     /** Whether a connection of one client also serves the other. A wrapper may prepare it for the tenant of one kit. */
     public boolean sharesConnectionsWith(SqlClient other) {
-        return source() == other.source() && (part.kit() == other.part.kit() || connections.isBarePool());
+        return connections.source() == other.connections.source()
+                && (part.kit() == other.part.kit() || connections.isBarePool());
     }
 
     /** The framework that the data source brings. It runs the transactions, in place of any other. */
@@ -207,7 +211,7 @@ public final class SqlClient {
 
     /** The pool to which a wrapper, such as a router, leads this thread now. Empty for a bare or unknown pool. */
     public Optional<DataSource> poolBehindWrapper() {
-        return connections.knownPool().flatMap(pool -> pool.sameKindBehind(source()));
+        return connections.knownPool().flatMap(pool -> pool.sameKindBehind(connections.source()));
     }
 
     public SameDatabase sameDatabase() {

@@ -1,5 +1,6 @@
 package io.coordkit.jdbc.internal.pool;
 
+import io.coordkit.internal.framework.JoinScope;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -19,6 +20,15 @@ public record RawConnection(Connection connection, @Nullable ReservedConnection 
 
     /** Takes a connection from a data source. The first call on it makes a lazy proxy choose its target now. */
     public static RawConnection from(DataSource source) throws SQLException {
+        JoinScope own = JoinScope.ofCoordkit();
+        try {
+            return borrow(source);
+        } finally {
+            own.end();
+        }
+    }
+
+    private static RawConnection borrow(DataSource source) throws SQLException {
         Connection connection = source.getConnection();
         try {
             return new RawConnection(connection, null, connection.getNetworkTimeout());

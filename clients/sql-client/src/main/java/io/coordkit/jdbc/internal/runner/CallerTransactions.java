@@ -2,6 +2,8 @@ package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.framework.JoinScope;
+import io.coordkit.internal.framework.JoiningSource;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
@@ -35,11 +37,28 @@ public final class CallerTransactions {
         T run(Statements sql) throws SQLException;
     }
 
-    /** Returns the connection of this thread's transaction: one of the runner, or one of the framework. */
+    /** Returns the connection of this thread's transaction: one of the runner or the framework, or a two-phase body. */
     public Optional<Connection> current() {
         return UnmanagedTransactions.of(runner)
                 .map(LocalTransaction::connection)
-                .or(() -> framework.connection(source));
+                .or(() -> framework.connection(source))
+                .or(() -> joiningInBody().flatMap(JoiningSource::connectionOfBody));
+    }
+
+    /** A router is asked for its target only in a body. */
+    private Optional<JoiningSource> joiningInBody() {
+        return JoinScope.bodies().findAny().flatMap(any -> JoiningSource.behind(source));
+    }
+
+    /** Rejects a call that commits on its own, if the data source joins a two-phase body on this thread. */
+    public void requireNoJoinedBody(String call, String remedy) {
+        Optional<JoinScope.Transaction> body =
+                joiningInBody().flatMap(JoinScope::joinedBy).filter(JoinScope.Transaction::isBody);
+        if (body.isPresent()) {
+            throw new IllegalStateException(
+                    call + " would commit on its own, although its data source joins transaction '"
+                            + body.get().name() + "'. " + remedy + ", to join that transaction");
+        }
     }
 
     /**
@@ -136,6 +155,7 @@ public final class CallerTransactions {
 
     private void markRollbackOnly(Connection connection, Throwable failure) {
         try {
+            JoiningSource.handleBehind(connection).ifPresent(handle -> handle.abort(failure));
             framework.markRollbackOnly(source, connection);
         } catch (RuntimeException alsoFailed) {
             failure.addSuppressed(alsoFailed);

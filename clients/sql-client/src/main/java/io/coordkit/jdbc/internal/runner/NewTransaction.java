@@ -3,6 +3,7 @@ package io.coordkit.jdbc.internal.runner;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.budget.BudgetPermit;
 import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.framework.JoinScope;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.FrameworkConnectionTimeout;
@@ -55,6 +56,7 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     @SuppressWarnings("NullAway") // The result is null only if the work has returned null.
     T run() throws SQLException {
         WorkGate.requireNotExpired();
+        JoinScope own = JoinScope.ofCoordkit(); // a manager may borrow the connection
         try {
             runner.framework.run(runner.client.source(), this);
             if (caller != null && !attempts.isEmpty() && local().end().isCommitted()) {
@@ -62,6 +64,7 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
             }
             return result;
         } finally {
+            own.end();
             attempts.descendingIterator()
                     .forEachRemaining(attempt -> attempt.end().runActions());
         }
@@ -182,7 +185,12 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     public void work() throws SQLException {
         BudgetPermit.connected();
         runner.routing.watch(local());
-        result = work.run(local());
+        JoinScope scope = JoinScope.of(new JoinedStep(runner.client.source(), local()));
+        try {
+            result = work.run(local());
+        } finally {
+            scope.end();
+        }
         local().requireWhole();
     }
 

@@ -1,7 +1,9 @@
 package io.coordkit.jdbc.internal.runner;
 
+import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.SqlText;
 import io.coordkit.internal.sql.Statements;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,6 +39,15 @@ final class UserSql {
         this.sql = sql;
         this.parsed = parsed;
         this.mayEndTransaction = mayEndTransaction;
+    }
+
+    /** Whether the text may change rows. Sends no statement. */
+    static boolean writes(String sql, Connection connection) throws SQLException {
+        Matcher first = FIRST_WORD.matcher(sql);
+        boolean isObvious = TransactionRules.isPlain(sql) && first.lookingAt();
+        return isObvious
+                ? first.group("read") == null
+                : SqlText.read(sql, Dialect.of(connection).syntax()).writes();
     }
 
     Change change(Statements session) throws SQLException {

@@ -1,6 +1,8 @@
 package io.coordkit.spring.internal.transaction;
 
+import io.coordkit.internal.framework.JoiningSource;
 import java.lang.reflect.Method;
+import java.sql.Connection;
 import java.util.Objects;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -22,7 +24,7 @@ final class DataSourceKeys {
         return target == null ? source : target;
     }
 
-    /** Whether both differ only by Spring's proxies for transactions. */
+    /** Whether both differ only by Spring's proxies for transactions, or by a joining source. */
     static boolean haveSamePool(DataSource one, DataSource other) {
         return pool(one).equals(pool(other));
     }
@@ -30,7 +32,20 @@ final class DataSourceKeys {
     private static DataSource pool(DataSource source) {
         DataSource key = of(source);
         DataSource target = key instanceof LazyConnectionDataSourceProxy lazy ? lazy.getTargetDataSource() : null;
+        if (key instanceof JoiningSource joining) {
+            return pool(joining.pool());
+        }
         return target == null ? key : pool(target);
+    }
+
+    /** Whether these keys differ only because one is a joining source for the other's pool. */
+    static boolean areTwins(DataSource one, DataSource other) {
+        return !one.equals(other) && JoiningSource.poolOf(one).equals(JoiningSource.poolOf(other));
+    }
+
+    /** Returns the connection to bind for the key, in a step or in local work. */
+    static Connection toBind(DataSource key, Connection lent) {
+        return key instanceof JoiningSource joining ? joining.guarded(lent) : lent;
     }
 
     /** Returns the manager behind its proxy, if it has one. */

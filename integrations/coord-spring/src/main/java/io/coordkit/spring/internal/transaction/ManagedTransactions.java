@@ -143,7 +143,7 @@ public final class ManagedTransactions {
             bound.replace(source, null);
             if (isOnlyJdbc()) {
                 transaction.onLentConnection(lent -> {
-                    bound.replace(source, new ConnectionHolder(lent));
+                    bound.replace(source, new ConnectionHolder(DataSourceKeys.toBind(source, lent)));
                     execute(ofPart, transaction, outer, true);
                 });
             } else if (sessions.isPresent() && !sessions.get().isOpenInView()) {
@@ -193,11 +193,13 @@ public final class ManagedTransactions {
                         Connection lent = isLent ? ofManager : transaction.adopt(ofManager);
 
                         if (onlyShowsConnection) {
-                            duringWork.replace(source, ThreadBoundConnection.joinable(lent));
+                            duringWork.replace(
+                                    source, ThreadBoundConnection.joinable(DataSourceKeys.toBind(source, lent)));
                         }
                         if (!source.equals(DataSourceKeys.of(ofPart))) {
                             duringWork.replace(DataSourceKeys.of(ofPart), new ThreadBoundConnection(lent));
                         }
+                        ThreadBoundConnection.bindTwins(source, lent, duringWork);
                         outer.refuseUse(duringWork, transaction);
                         OtherDataSource.watchAll(duringWork, transaction);
                         RetriedMethods.watch(duringWork, transaction);

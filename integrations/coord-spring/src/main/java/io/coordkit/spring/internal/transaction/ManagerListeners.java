@@ -43,6 +43,7 @@ public final class ManagerListeners implements BeanPostProcessor, PriorityOrdere
                 .anyMatch(type -> ClassUtils.isPresent(type, ManagerListeners.class.getClassLoader()))) {
             all.add(1, new Marker());
         }
+        all.add(new BodyWarnings(manager));
         if (OuterTransactions.HAS_JTA) {
             JtaTransactions.listenerFor(manager).ifPresent(all::add);
         }

@@ -29,8 +29,7 @@ record OpenTransaction(ConnectionHolder holder) implements TransactionSynchroniz
 
     /** Returns the connection of this thread's open transaction on the data source. */
     static Optional<Connection> connection(DataSource source) {
-        if (!(TransactionSynchronizationManager.getResource(DataSourceKeys.of(source))
-                instanceof ConnectionHolder holder)) {
+        if (!(TransactionSynchronizationManager.getResource(keyOf(source)) instanceof ConnectionHolder holder)) {
             return Optional.empty();
         }
         Object isReadOnly = TransactionSynchronizationManager.getResource(new OpenTransaction(holder));
@@ -47,12 +46,25 @@ record OpenTransaction(ConnectionHolder holder) implements TransactionSynchroniz
 
     /** Prevents the commit of this thread's open transaction on the data source, if the connection belongs to it. */
     static void markRollbackOnly(DataSource source, Connection connection) {
-        if (TransactionSynchronizationManager.getResource(DataSourceKeys.of(source)) instanceof ConnectionHolder holder
+        if (TransactionSynchronizationManager.getResource(keyOf(source)) instanceof ConnectionHolder holder
                 && TransactionSynchronizationManager.hasResource(new OpenTransaction(holder))
                 && holds(holder, connection)) {
             holder.setRollbackOnly();
             register(new Veto(holder));
         }
+    }
+
+    /** The transaction may be on a joining source for this pool, or on the pool of this joining source. */
+    private static DataSource keyOf(DataSource source) {
+        DataSource key = DataSourceKeys.of(source);
+        if (BoundResources.peek(key) != null) {
+            return key;
+        }
+        return TransactionSynchronizationManager.getResourceMap().keySet().stream()
+                .filter(bound -> bound instanceof DataSource other && DataSourceKeys.areTwins(key, other))
+                .map(DataSource.class::cast)
+                .findFirst()
+                .orElse(key);
     }
 
     private static boolean holds(ConnectionHolder holder, Connection connection) {
@@ -64,7 +76,7 @@ record OpenTransaction(ConnectionHolder holder) implements TransactionSynchroniz
     private record Ended(ConnectionHolder holder) {}
 
     static void requireNotEnded(DataSource source, Connection connection) {
-        if (TransactionSynchronizationManager.getResource(DataSourceKeys.of(source)) instanceof ConnectionHolder holder
+        if (TransactionSynchronizationManager.getResource(keyOf(source)) instanceof ConnectionHolder holder
                 && TransactionSynchronizationManager.hasResource(new Ended(holder))
                 && holds(holder, connection)) {
             throw new IllegalStateException(ApplicationFramework.ENDED);

@@ -2,6 +2,8 @@ package io.coordkit.spring.internal.transaction;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.framework.JoinScope;
+import io.coordkit.internal.framework.JoiningSource;
 import io.coordkit.internal.sql.SqlFailureKind;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -138,7 +140,9 @@ final class OtherDataSource extends ConnectionHolder {
         }
         try {
             Connection borrowed = transaction.borrowFrom(source, this::refuse);
-            kept = keepsConnection ? borrowed : null;
+            boolean isHandle = JoinScope.bodies().findAny().isPresent()
+                    && JoiningSource.behind(source).isPresent();
+            kept = keepsConnection && !isHandle ? borrowed : null; // a handle ends with its body
             return borrowed;
         } catch (SQLException e) {
             throw new CannotGetJdbcConnectionException("The data source gave no connection", e);

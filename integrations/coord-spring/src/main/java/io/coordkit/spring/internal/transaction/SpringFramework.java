@@ -110,6 +110,13 @@ public class SpringFramework implements ApplicationFramework {
     }
 
     @Override
+    public void releaseHandles(boolean flushes) {
+        if (hasJdbc) {
+            BoundHandles.release(flushes);
+        }
+    }
+
+    @Override
     public void markRollbackOnly(DataSource source, Connection connection) {
         if (hasJdbc) {
             OpenTransaction.markRollbackOnly(source, connection);

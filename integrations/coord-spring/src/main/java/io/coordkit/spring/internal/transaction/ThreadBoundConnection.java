@@ -1,8 +1,10 @@
 package io.coordkit.spring.internal.transaction;
 
 import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.framework.JoiningSource;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -22,6 +24,16 @@ final class ThreadBoundConnection extends ConnectionHolder {
         ThreadBoundConnection shared = new ThreadBoundConnection(lent);
         shared.setTransactionActive(true);
         return shared;
+    }
+
+    /** A joining source and its pool are one database, so repositories on either get the connection. */
+    static void bindTwins(DataSource key, Connection lent, BoundResources bound) {
+        Stream.concat(
+                        Stream.of(JoiningSource.poolOf(key)),
+                        ApplicationManagers.beansOfAllApplications(DataSource.class))
+                .filter(other -> DataSourceKeys.areTwins(key, other))
+                .distinct()
+                .forEach(twin -> bound.replace(twin, joinable(DataSourceKeys.toBind(twin, lent))));
     }
 
     /** Whether this thread runs such a transaction. */
@@ -51,7 +63,9 @@ final class ThreadBoundConnection extends ConnectionHolder {
             throws SQLException {
         transaction.onLentConnection(lent -> {
             try (BoundResources bound = new BoundResources()) {
-                bound.replace(DataSourceKeys.of(source), new ThreadBoundConnection(lent));
+                DataSource key = DataSourceKeys.of(source);
+                bound.replace(key, new ThreadBoundConnection(DataSourceKeys.toBind(key, lent)));
+                bindTwins(key, lent, bound);
                 outer.refuseUse(bound, transaction);
                 if (transaction.isByUrl()) {
                     ApplicationManagers.ofAllApplications()

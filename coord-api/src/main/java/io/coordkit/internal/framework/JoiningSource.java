@@ -1,0 +1,54 @@
+package io.coordkit.internal.framework;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Wrapper;
+import java.util.Optional;
+import javax.sql.DataSource;
+
+/** A wrapper of the application's pool whose connections join the transaction of a {@link JoinScope}. Thread-safe. */
+public interface JoiningSource extends DataSource {
+    /** The name under which the database is declared for two-phase commit. */
+    String database();
+
+    /** The application's pool. */
+    DataSource pool();
+
+    /** The framework that may bind this source's connections to threads. */
+    ApplicationFramework framework();
+
+    /** Returns a handle with auto-commit off, if this source now joins a two-phase body. It need not be closed. */
+    Optional<Connection> connectionOfBody();
+
+    /** Returns a wrapper that rejects writes in any two-phase body that begins later. */
+    Connection guarded(Connection connection);
+
+    /** A connection that has joined a transaction. */
+    interface Handle {
+        /** Prevents the commit of that transaction. */
+        void abort(Throwable cause);
+    }
+
+    /** Returns the pool of a joining source, and any other source itself. */
+    static DataSource poolOf(DataSource source) {
+        return source instanceof JoiningSource joining ? joining.pool() : source;
+    }
+
+    /** Returns the joining source that the source is, or to which it now leads. */
+    static Optional<JoiningSource> behind(DataSource source) {
+        return unwrap(source, JoiningSource.class);
+    }
+
+    /** Returns the handle that the connection is or wraps. */
+    static Optional<Handle> handleBehind(Connection connection) {
+        return unwrap(connection, Handle.class);
+    }
+
+    private static <T> Optional<T> unwrap(Wrapper wrapper, Class<T> type) {
+        try {
+            return wrapper.isWrapperFor(type) ? Optional.of(wrapper.unwrap(type)) : Optional.empty();
+        } catch (SQLException | RuntimeException e) { // wrappers throw anything
+            return Optional.empty();
+        }
+    }
+}

@@ -1,0 +1,12 @@
+package io.coordkit.joining;
+
+import io.coordkit.testkit.server.Servers;
+import org.junit.jupiter.api.Tag;
+
+@Tag("conformance")
+class MySqlJoiningTest extends JoiningContract.OnJoiningSource {
+    @Override
+    Bank open() {
+        return new Bank(Servers.shared().mySql(), "north");
+    }
+}
