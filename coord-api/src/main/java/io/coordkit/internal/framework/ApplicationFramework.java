@@ -185,8 +185,11 @@ public interface ApplicationFramework {
         /** Prevents the commit, also if the application's code catches this refusal. */
         void refuse(RuntimeException refusal);
 
-        /** Whether {@link #refuse} has been called. */
-        boolean isRefused();
+        /** As {@link #refuse}, but also replaces the exception that the code throws, which may be a consequence. */
+        void abandon(RuntimeException reason);
+
+        /** Whether another attempt may have a savepoint. Their number is limited, and a refusal ends them. */
+        boolean offersSavepoint();
 
         /** Begins to watch one attempt of a method that the framework may retry. A savepoint costs two round trips. */
         Attempt beginAttempt(boolean withSavepoint);

@@ -9,25 +9,31 @@ import static org.springframework.transaction.TransactionDefinition.PROPAGATION_
 import io.coordkit.outbox.Inbox;
 import io.coordkit.runner.RetriedMethodsTest.Service;
 import io.coordkit.testkit.server.CoordkitServers;
+import io.coordkit.txn.RefusedException;
 import jakarta.persistence.LockModeType;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.apache.ibatis.annotations.Select;
+import org.apache.ibatis.session.SqlSessionFactory;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.hibernate.Session;
+import org.hibernate.SessionEventListener;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.mybatis.spring.SqlSessionFactoryBean;
+import org.mybatis.spring.SqlSessionTemplate;
 import org.springframework.aop.framework.Advised;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
-import org.springframework.transaction.support.ResourceHolderSupport;
-import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** A method whose retry has caused a rerun gets a flush and a savepoint from then on. */
 @CoordkitServers
@@ -44,9 +50,13 @@ class RetrySavepointsTest {
         sql = new JdbcTemplate(shop.source);
     }
 
-    /** Also causes the first rerun, so {@link Service#run} has its savepoint. */
     private void openAfterARetry(Stack stack, Server server) {
         open(stack, server);
+        earnSavepoint();
+    }
+
+    /** Causes the first rerun, so {@link Service#run} has its savepoint. */
+    private void earnSavepoint() {
         assertRuns(2, 1, connection -> service.run(failingOnce(this::write)));
     }
 
@@ -65,6 +75,19 @@ class RetrySavepointsTest {
 
     private void query() {
         shop.entities().createQuery("SELECT COUNT(a) FROM account a").getSingleResult();
+    }
+
+    interface Accounts {
+        @Select("SELECT COUNT(*) FROM account")
+        int count();
+    }
+
+    private Accounts myBatis() throws Exception {
+        SqlSessionFactoryBean bean = new SqlSessionFactoryBean();
+        bean.setDataSource(shop.source);
+        SqlSessionFactory factory = Objects.requireNonNull(bean.getObject());
+        factory.getConfiguration().addMapper(Accounts.class);
+        return new SqlSessionTemplate(factory).getMapper(Accounts.class);
     }
 
     private static Runnable failingOnce(ThrowingCallable attempt) {
@@ -93,12 +116,14 @@ class RetrySavepointsTest {
         assertThat(runs).as("runs").hasValue(expected);
     }
 
+    /** The method loses its savepoint, so this restores it. */
     private void assertRerun(int effects, Runnable before, ThrowingCallable attempt) {
         AtomicBoolean hasFailed = new AtomicBoolean();
         assertRuns(2, effects, connection -> {
             before.run();
             service.run(failingOnce(attempt, hasFailed));
         });
+        earnSavepoint();
     }
 
     private List<String> sent() throws SQLException {
@@ -123,13 +148,11 @@ class RetrySavepointsTest {
     @CsvSource({"JPA, POSTGRESQL", "JPA, MARIADB", "JPA_PREPARED, POSTGRESQL"})
     void savepoint_undoesTheAttempt_andKeepsTheStepsEarlierChange(Stack stack, Server server) {
         openAfterARetry(stack, server);
-        String unchanged = shop.account();
         assertRuns(1, 2, connection -> {
             account().effects++;
             service.run(failingOnce(() -> {
                 query();
                 write();
-                shop.entities().find(Account.class, unchanged);
             }));
         });
     }
@@ -152,9 +175,73 @@ class RetrySavepointsTest {
         });
 
         AtomicInteger events = new AtomicInteger();
-        assertRerun(
-                1, this::write, () -> shop.context().publishEvent(new Shop.Sold(() -> {}, events::incrementAndGet)));
+        assertRerun(1, () -> {}, () -> {
+            write();
+            shop.context().publishEvent(new Shop.Sold(() -> {}, events::incrementAndGet));
+        });
         assertThat(events).hasValue(1);
+    }
+
+    /** The first query of MyBatis binds a session, and registers a callback. */
+    @Test
+    void attemptThatOnlyReadsWithMyBatis_isRetriedInPlace() throws Exception {
+        openAfterARetry(Stack.JDBC, Server.POSTGRESQL);
+        Accounts accounts = myBatis();
+        assertRuns(1, 1, connection -> {
+            write();
+            service.run(failingOnce(accounts::count));
+        });
+    }
+
+    @Test
+    void changeThatOnlyASavepointReveals_commitsInTheRerun() {
+        openAfterARetry(Stack.JPA, Server.POSTGRESQL);
+        assertRuns(2, 1, connection -> {
+            Account account = account();
+            service.run(failingOnce(() -> account.effects = 1));
+        });
+    }
+
+    @ParameterizedTest
+    @CsvSource({"POSTGRESQL, false", "POSTGRESQL, true", "MARIADB, false"})
+    void failedFlush_runsTheStepAgainWithoutIt(Server server, boolean refusesAfterFailure) {
+        openAfterARetry(Stack.JPA, server);
+        shop.outside.execute("ALTER TABLE account ADD CONSTRAINT not_negative CHECK (effects >= 0)");
+        Inbox.Action step = connection -> {
+            Account account = account();
+            account.effects = -1;
+            try {
+                service.run(() -> sql.queryForList("SELECT 1"));
+            } catch (RuntimeException e) {
+                throw refusesAfterFailure ? new RefusedException("no price") : e;
+            }
+            account.effects = 1;
+        };
+        assertRuns(2, 1, step);
+        assertRuns(1, 1, step);
+        earnSavepoint(); // the flush may have failed only once, for example on an optimistic lock
+        assertRuns(1, 1, connection -> service.run(failingOnce(this::write)));
+    }
+
+    @Test
+    void longLoop_getsALimitedNumberOfFlushes_andThenRunsTheStepAgain() {
+        openAfterARetry(Stack.JPA, Server.POSTGRESQL);
+        AtomicBoolean hasFailed = new AtomicBoolean();
+        assertRuns(2, 1, connection -> {
+            AtomicInteger flushes = new AtomicInteger();
+            shop.entities().unwrap(Session.class).addEventListeners(new SessionEventListener() {
+                @Override
+                public void flushStart() {
+                    flushes.incrementAndGet();
+                }
+            });
+            account();
+            for (int i = 0; i < 150; i++) {
+                service.run(() -> {});
+            }
+            assertThat(flushes).hasValue(100);
+            service.run(failingOnce(this::write, hasFailed));
+        });
     }
 
     @Test
@@ -176,19 +263,9 @@ class RetrySavepointsTest {
     }
 
     @Test
-    void sessionOfAnotherLibrary_runsTheStepAgain() {
+    void writeBesideASessionOfMyBatis_runsTheStepAgain() throws Exception {
         openAfterARetry(Stack.JDBC, Server.POSTGRESQL);
-        AtomicBoolean hasFailed = new AtomicBoolean();
-        assertRuns(2, 1, connection -> {
-            ResourceHolderSupport session = new ResourceHolderSupport() {};
-            session.setSynchronizedWithTransaction(true);
-            TransactionSynchronizationManager.bindResource(this, session);
-            try {
-                service.run(failingOnce(this::write, hasFailed));
-            } finally {
-                TransactionSynchronizationManager.unbindResource(this);
-            }
-        });
+        assertRerun(1, myBatis()::count, this::write);
     }
 
     @Test
@@ -227,7 +304,8 @@ class RetrySavepointsTest {
             write();
             return call.proceed();
         });
-        assertRerun(2, () -> {}, this::write);
+        Runnable attempt = failingOnce(this::write);
+        assertRuns(2, 2, connection -> service.run(attempt));
     }
 
     @ParameterizedTest

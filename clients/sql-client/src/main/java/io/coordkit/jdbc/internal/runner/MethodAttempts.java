@@ -16,9 +16,13 @@ import org.slf4j.LoggerFactory;
 final class MethodAttempts {
     private static final Logger log = LoggerFactory.getLogger(MethodAttempts.class);
 
+    /** A flush of the whole session precedes each savepoint. Without a limit, a loop would take quadratic time. */
+    private static final int MAX_SAVEPOINTS = 100;
+
     private final Statements sql;
     private final CommitBlocker blocker;
     private final FailedCalls calls;
+    private int requestedSavepoints;
 
     /** Nobody reports that no retry follows. So this one keeps its savepoint until the next savepoint is needed. */
     private @Nullable Attempt lastFailed;
@@ -29,8 +33,15 @@ final class MethodAttempts {
         this.calls = blocker.failedCalls;
     }
 
+    boolean offersSavepoint() {
+        return requestedSavepoints < MAX_SAVEPOINTS;
+    }
+
     /** Rows that wait in a batch would be sent after the savepoint, and be undone with the attempt. */
     ApplicationFramework.Attempt begin(boolean withSavepoint) {
+        if (withSavepoint) {
+            requestedSavepoints++;
+        }
         if (!withSavepoint || !blocker.unsentBatches.isEmpty()) {
             return new Attempt(null);
         }

@@ -41,6 +41,7 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
 
     private @Nullable FrameworkConnectionTimeout adopted;
     private @Nullable T result;
+    private @Nullable RuntimeException abandonment;
 
     /** Whether the adopted connection may be back in its pool. */
     private volatile boolean isRestored;
@@ -188,6 +189,11 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
         JoinScope scope = JoinScope.of(new JoinedStep(runner.client.source(), local()));
         try {
             result = work.run(local());
+        } catch (SQLException | RuntimeException e) {
+            if (abandonment != null) {
+                throw abandonment;
+            }
+            throw e;
         } finally {
             scope.end();
         }
@@ -278,7 +284,13 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     }
 
     @Override
-    public boolean isRefused() {
-        return local().isRefused();
+    public void abandon(RuntimeException reason) {
+        abandonment = reason;
+        refuse(reason);
+    }
+
+    @Override
+    public boolean offersSavepoint() {
+        return !local().isRefused() && local().attempts.offersSavepoint();
     }
 }

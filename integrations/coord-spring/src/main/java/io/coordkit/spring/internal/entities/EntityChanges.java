@@ -13,7 +13,6 @@ import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.engine.spi.Status;
-import org.hibernate.persister.entity.EntityPersister;
 
 /**
  * Finds the changes that a piece of code has made in the sessions of its transaction, flushed or not. Needs Hibernate
@@ -32,12 +31,20 @@ public final class EntityChanges {
         return () -> checks.stream().anyMatch(BooleanSupplier::getAsBoolean);
     }
 
-    /**
-     * Flushes the sessions among these resources. Returns a check for each, that it still matches the database after a
-     * return to a savepoint that is set now.
-     */
-    public static List<BooleanSupplier> flush(Collection<Object> resources) {
-        return inTransaction(resources).map(EntityChanges::flush).toList();
+    /** Flushes the sessions among these resources, unless one is busy: an entity listener may be the caller. */
+    public static void flush(Collection<Object> resources) {
+        inTransaction(resources).forEach(session -> {
+            PersistenceContext context = session.getPersistenceContextInternal();
+            boolean isBusy = context.isFlushing() || context.getCascadeLevel() > 0 || !context.isLoadFinished();
+            if (!isBusy && session.getHibernateFlushMode() != FlushMode.MANUAL) {
+                session.flush();
+            }
+        });
+    }
+
+    /** Returns a value for each session among these resources. It changes when the session loads, locks or writes. */
+    public static List<Object> states(Collection<Object> resources) {
+        return inTransaction(resources).map(EntityChanges::stateOf).toList();
     }
 
     /** Whether a session among these resources has an unflushed change, or can only roll back. */
@@ -51,41 +58,17 @@ public final class EntityChanges {
         return ViewSessions.among(resources).stream().filter(SessionImplementor::isTransactionInProgress);
     }
 
-    private static BooleanSupplier flush(SessionImplementor session) {
-        PersistenceContext context = session.getPersistenceContextInternal();
-        // An entity listener may be the caller.
-        boolean isBusy = context.isFlushing() || context.getCascadeLevel() > 0 || !context.isLoadFinished();
-        if (!isBusy && session.getHibernateFlushMode() != FlushMode.MANUAL) {
-            session.flush();
-        }
-        int known = context.getNumberOfManagedEntities();
-        List<Object> before = stateOf(context, known);
-        return () -> before.equals(stateOf(context, known))
-                && Arrays.stream(context.reentrantSafeEntityEntries())
-                        .skip(known)
-                        .allMatch(loaded -> matchesRow(session, loaded.getKey(), loaded.getValue()));
-    }
-
     /** Hibernate replaces the loaded state or the snapshot when it reads or writes the rows. Both compare by identity. */
-    private static List<Object> stateOf(PersistenceContext context, int entities) {
+    private static Object stateOf(SessionImplementor session) {
+        PersistenceContext context = session.getPersistenceContextInternal();
         Set<Object> snapshots = EntityCopy.identitySet();
         context.forEachCollectionEntry((collection, entry) -> snapshots.add(entry.getSnapshot()), false);
         snapshots.remove(null);
         var entries = Arrays.stream(context.reentrantSafeEntityEntries())
-                .limit(entities)
                 .map(Map.Entry::getValue)
                 .map(each ->
                         Arrays.asList(each.getLoadedState(), each.getVersion(), each.getStatus(), each.getLockMode()));
         return List.of(snapshots, entries.toList());
-    }
-
-    /** The entity may have been loaded from a write that is now undone. PostgreSQL has also freed the lock of its row. */
-    private static boolean matchesRow(SessionImplementor session, Object entity, EntityEntry entry) {
-        EntityPersister type = entry.getPersister();
-        Object[] row = type.getDatabaseSnapshot(entry.getId(), session);
-        return row != null
-                && type.findModified(row, type.getValues(entity), entity, session) == null
-                && !entry.getLockMode().greaterThan(LockMode.READ);
     }
 
     private static BooleanSupplier fromNow(SessionImplementor session) {

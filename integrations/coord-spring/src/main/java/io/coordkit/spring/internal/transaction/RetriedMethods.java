@@ -32,7 +32,8 @@ import org.springframework.util.ClassUtils;
  * Keeps the writes of a failed attempt out of Coordkit's transaction if advice, such as {@code @Retryable}, calls its
  * method again. The transaction fails with a conflict, so all its code runs again. From then on, a flush and a savepoint
  * precede that method, and a retry returns to the savepoint if that undoes the whole attempt. The attempts themselves
- * run as usual, and their final exception passes unchanged. Thread-safe.
+ * run as usual, and their final exception passes unchanged. A method loses its savepoint if that has caused a conflict
+ * or has not prevented one, so code that can commit without it still does. Thread-safe.
  *
  * <p>A saga's step can be a reference to any bean's method. So each existing proxy gets an innermost interceptor, which
  * knows no library for retries. It creates no proxy, and skips frozen ones.
@@ -40,6 +41,11 @@ import org.springframework.util.ClassUtils;
 public final class RetriedMethods implements BeanPostProcessor, SmartInitializingSingleton {
     private static final Logger log = LoggerFactory.getLogger(RetriedMethods.class);
     private static final Throttle.PerKey WARNINGS = new Throttle.PerKey(System::nanoTime);
+    private static final String WRITTEN = "has written, failed, and was retried inside Coordkit's transaction. Both"
+            + " attempts would commit, so the transaction is rolled back. If this happens again, put the retry on a"
+            + " method that does not write";
+    private static final String NOT_FLUSHED = "was retried earlier, so Coordkit has flushed the session before it. That"
+            + " has failed, so the transaction is rolled back, and runs again without this flush";
 
     private final ConfigurableListableBeanFactory beans;
     private final Attempts attempts = new Attempts();
@@ -84,7 +90,7 @@ public final class RetriedMethods implements BeanPostProcessor, SmartInitializin
         private static final long serialVersionUID = 1;
         private static final String FAILED = FailedAttempt.class.getName();
 
-        /** The methods that have caused a conflict. All others are spared the early flush, and the round trips. */
+        /** The methods that get a savepoint. All others are spared the early flush, and the round trips. */
         private final KeySetView<String, Boolean> retried = ConcurrentHashMap.newKeySet();
 
         @Override
@@ -94,21 +100,25 @@ public final class RetriedMethods implements BeanPostProcessor, SmartInitializin
                     || !(invocation instanceof ProxyMethodInvocation call)) {
                 return invocation.proceed();
             }
-            Flushed flushed;
-            try {
-                if (call.getUserAttribute(FAILED) instanceof FailedAttempt failed
-                        && failed.transaction().equals(transaction)
-                        && !failed.tryUndo()) {
+            if (call.getUserAttribute(FAILED) instanceof FailedAttempt failed
+                    && failed.transaction().equals(transaction)
+                    && !failed.tryUndo()) {
+                if (failed.flushed() == null) {
                     retried.add(key(call));
-                    transaction.refuse(conflict(call, failed.failure()));
+                } else {
+                    retried.remove(key(call));
                 }
-                // After a refusal, a flush could fail on the half-built entities of an attempt, and prevent the rerun.
-                flushed = !retried.isEmpty() && !transaction.isRefused() && retried.contains(key(call))
-                        ? Flushed.now()
-                        : null;
-            } catch (RuntimeException e) { // is no failure of the method, so its retry or fallback must not hide it
-                transaction.refuse(e);
-                throw e;
+                transaction.refuse(conflict(call, WRITTEN, failed.failure()));
+            }
+            Flushed flushed = null;
+            if (!retried.isEmpty() && transaction.offersSavepoint() && retried.contains(key(call))) {
+                try {
+                    flushed = Flushed.now();
+                } catch (RuntimeException e) { // the caller's entities may be valid by the time of the commit
+                    retried.remove(key(call));
+                    transaction.abandon(conflict(call, NOT_FLUSHED, e));
+                    throw e;
+                }
             }
             Attempt attempt = transaction.beginAttempt(flushed != null);
             BooleanSupplier changesEntities =
@@ -148,15 +158,18 @@ public final class RetriedMethods implements BeanPostProcessor, SmartInitializin
             if (changesEntities.getAsBoolean() || (flushed != null && flushed.isSpoilt())) {
                 return false;
             }
-            return !attempt.needsUndo() || (flushed != null && attempt.undo() && flushed.matchesDatabase());
+            return !attempt.needsUndo() || (flushed != null && flushed.isUnchanged() && attempt.undo());
         }
     }
 
     /** What a savepoint does not restore, as it was after the flush. */
-    private record Flushed(List<BooleanSupplier> sessions, int callbacks) {
+    private record Flushed(List<Object> sessions, int callbacks) {
         static Flushed now() {
-            return new Flushed(
-                    OuterTransactions.HAS_HIBERNATE ? EntityChanges.flush(resources()) : List.of(), countCallbacks());
+            if (!OuterTransactions.HAS_HIBERNATE) {
+                return new Flushed(List.of(), countCallbacks());
+            }
+            EntityChanges.flush(resources());
+            return new Flushed(EntityChanges.states(resources()), countCallbacks());
         }
 
         /** Each event adds a callback. */
@@ -167,27 +180,25 @@ public final class RetriedMethods implements BeanPostProcessor, SmartInitializin
         }
 
         boolean isSpoilt() {
-            return countCallbacks() != callbacks
-                    || resources().stream()
-                            .anyMatch(each -> each instanceof ConnectionHolder held && held.isRollbackOnly())
+            return resources().stream().anyMatch(each -> each instanceof ConnectionHolder held && held.isRollbackOnly())
                     || (!sessions.isEmpty() && EntityChanges.isAnyDirty(resources()));
         }
 
         /** Only Hibernate's sessions can be checked. That of MyBatis, for example, may have cached an undone row. */
-        boolean matchesDatabase() {
+        boolean isUnchanged() {
             long all = resources().stream()
                     .filter(each -> OuterTransactions.isInTransaction(each) && !(each instanceof ConnectionHolder))
                     .count();
-            return all == sessions.size() && sessions.stream().allMatch(BooleanSupplier::getAsBoolean);
+            return all == sessions.size()
+                    && countCallbacks() == callbacks
+                    && (sessions.isEmpty() || sessions.equals(EntityChanges.states(resources())));
         }
     }
 
-    private static RuntimeException conflict(MethodInvocation call, Throwable failure) {
+    private static RuntimeException conflict(MethodInvocation call, String problem, Throwable failure) {
         String method = ClassUtils.getQualifiedMethodName(call.getMethod());
-        String reason = "The method " + method + " has written, failed, and was retried inside Coordkit's transaction."
-                + " Both attempts would commit, so the transaction is rolled back. From now on, a savepoint precedes"
-                + " that method. If this happens again, put the retry on a method that does not write";
-        if (WARNINGS.tryPass(method)) {
+        String reason = "The method " + method + " " + problem;
+        if (WARNINGS.tryPass(reason)) {
             log.warn(reason, failure);
         }
         return new IllegalStateException(reason, new SQLTransactionRollbackException(reason, "40001"));
