@@ -12,10 +12,10 @@ import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Tcc;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
+import java.math.BigDecimal;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -389,28 +389,114 @@ class CallerEntitiesTest {
         assertThat(storedAfterFlush("courier_id")).isEqualTo(first.id.toString());
     }
 
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void valuesThatTheColumnsHaveAdjusted_areNoChangeOfTheRow(boolean isUpdated) {
+        Order.Payment payment = new Order.Payment();
+        transactional(() -> entities.persist(payment));
+        if (isUpdated) {
+            request.refresh(payment);
+            transactional(() -> payment.total = new BigDecimal("1.005"));
+        }
+        Order.Payment expected = new Order.Payment();
+        expected.take();
+
+        ownWrites(payment::take);
+
+        assertThat(stored(payment)).isEqualTo(expected.values());
+        assertThat(warnings.texts()).isEmpty();
+    }
+
     @Test
-    void timeThatTheColumnHasRounded_isNoChangeOfTheRow() {
-        transactional(() -> order.changed = Instant.ofEpochSecond(1, 123_456_789));
+    void smallChangesOfTheRow_stillWin_alsoOverANullThatWasRead() {
+        JdbcTemplate database = new JdbcTemplate(pool);
+        Order.Payment first = new Order.Payment();
+        transactional(() -> entities.persist(first));
+        database.update("UPDATE payment SET state = NULL");
+        request.clear();
+        Order.Payment payment = request.find(Order.Payment.class, first.id);
+        database.update("UPDATE payment SET state = 'new', code = 'ab', total = total + 0.01,"
+                + " due = DATEADD(SECOND, 1, due), sent = DATEADD(SECOND, -1, sent),"
+                + " changed = DATEADD(MICROSECOND, 1, changed)");
+        List<Object> row = stored(payment);
 
-        ownWrites(() -> order.changed = Instant.ofEpochSecond(2));
+        ownWrites(payment::take);
 
-        assertThat(order.changed).isEqualTo(Instant.ofEpochSecond(2));
+        assertThat(stored(payment)).isEqualTo(row);
+    }
+
+    private List<Object> stored(Order.Payment payment) {
+        transactional(() -> {});
+        try (EntityManager other = factory.createEntityManager()) {
+            return other.find(Order.Payment.class, payment.id).values();
+        }
     }
 
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
     void versionedCopy_thatMirrorsAnSqlUpdate_isReloaded(boolean raisesVersion) {
         Order.Line tea = order.line("tea");
-        String add = "UPDATE line SET pieces = pieces + ?, version = version + ? WHERE id = ?";
-        new JdbcTemplate(pool).update(add, 10, raisesVersion ? 1 : 0, tea.id);
+        String add = "UPDATE line SET pieces = pieces + 5, version = version + ? WHERE id = ?";
 
         ownWrites(() -> {
-            new JdbcTemplate(pool).update(add, 5, raisesVersion ? 1 : 0, tea.id);
+            new JdbcTemplate(pool).update(add, raisesVersion ? 1 : 0, tea.id);
             tea.pieces += 5;
+            tea.sku = "mate";
         });
 
-        assertThat(storedAfterReceipt()).isEqualTo("new sent [web] [cup1, tea16]");
+        assertThat(storedAfterReceipt()).isEqualTo("new sent [web] [cup1, mate6]");
+    }
+
+    enum Lock {
+        VERSION,
+        ALL_COLUMNS,
+        CHANGED_COLUMNS
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void optimisticLock_rejectsTheRestOfAChange_ifTheRowHasWonAPart(Lock lock) {
+        changeAfterAnotherWriter(lock, 1);
+
+        assertThat(catchThrowable(() -> storedAfterFlush("state"))).hasStackTraceContaining("OptimisticLock");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void optimisticLock_failsNoFlush_ifTheRowHasWonTheWholeChange(Lock lock) {
+        changeAfterAnotherWriter(lock, 0);
+
+        assertThat(storedAfterFlush("state")).isEqualTo("new");
+    }
+
+    /** Lowers a count that another writer has raised, and changes a second field unless {@code rest} is 0. */
+    private void changeAfterAnotherWriter(Lock lock, int rest) {
+        Order.Line tea = order.line("tea");
+        Order.Courier courier = new Order.Courier();
+        Order.Shelf shelf = new Order.Shelf();
+        transactional(() -> List.of(courier, shelf).forEach(entities::persist));
+        new JdbcTemplate(pool)
+                .batchUpdate(
+                        "UPDATE line SET pieces = 5, version = version + 1",
+                        "UPDATE courier SET tours = 5",
+                        "UPDATE shelf SET available = 5");
+
+        ownWrites(() -> {
+            switch (lock) {
+                case VERSION -> {
+                    tea.pieces--;
+                    tea.sku += "s".repeat(rest);
+                }
+                case ALL_COLUMNS -> {
+                    courier.tours--;
+                    courier.parcels += rest;
+                }
+                case CHANGED_COLUMNS -> {
+                    shelf.available--;
+                    shelf.reserved += rest;
+                }
+            }
+        });
     }
 
     @ParameterizedTest

@@ -3,6 +3,7 @@ package io.coordkit.copies;
 import jakarta.persistence.AttributeConverter;
 import jakarta.persistence.Basic;
 import jakarta.persistence.CascadeType;
+import jakarta.persistence.Column;
 import jakarta.persistence.Convert;
 import jakarta.persistence.ElementCollection;
 import jakarta.persistence.Embeddable;
@@ -14,12 +15,15 @@ import jakarta.persistence.ManyToOne;
 import jakarta.persistence.OneToMany;
 import jakarta.persistence.OneToOne;
 import jakarta.persistence.Version;
+import java.math.BigDecimal;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Date;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
+import org.hibernate.annotations.DynamicInsert;
 import org.hibernate.annotations.DynamicUpdate;
 import org.hibernate.annotations.JdbcTypeCode;
 import org.hibernate.annotations.OptimisticLockType;
@@ -39,7 +43,6 @@ class Order {
     String state = "new";
     String receipt = "none";
 
-    Instant changed = Instant.EPOCH;
     Parcel parcel = new Parcel();
 
     /** Is lazy only with bytecode enhancement. */
@@ -85,6 +88,60 @@ class Order {
 
         int tours;
         int parcels;
+    }
+
+    /** Has an optimistic lock only for the columns that an update changes. */
+    @Entity(name = "shelf")
+    @DynamicUpdate
+    @OptimisticLocking(type = OptimisticLockType.DIRTY)
+    static class Shelf {
+        @Id
+        @GeneratedValue
+        Long id;
+
+        int available;
+        int reserved;
+    }
+
+    /** Its columns do not keep these values as they are. */
+    @Entity(name = "payment")
+    @DynamicInsert
+    @SuppressWarnings("JavaUtilDate")
+    static class Payment {
+        @Id
+        @GeneratedValue
+        Long id;
+
+        @Column(columnDefinition = "varchar(9) DEFAULT 'new'")
+        @Nullable
+        String state;
+
+        @Column(columnDefinition = "char(4)")
+        String code = "a";
+
+        @Column(precision = 9, scale = 2)
+        BigDecimal total = new BigDecimal("23.7881");
+
+        @Column(columnDefinition = "timestamp(0) with time zone")
+        Instant due = Instant.ofEpochMilli(1_600);
+
+        @Column(columnDefinition = "timestamp(0)")
+        Date sent = new Date(1_400);
+
+        Instant changed = Instant.ofEpochSecond(1, 123_456_789);
+
+        void take() {
+            state = "paid";
+            code = "bbbb";
+            total = new BigDecimal("15.00");
+            due = Instant.ofEpochSecond(9);
+            sent = new Date(9_000);
+            changed = due;
+        }
+
+        List<Object> values() {
+            return List.of(String.valueOf(state), code, total, due, sent.getTime(), changed);
+        }
     }
 
     /** Has no {@code equals}, so Hibernate sees a change at every flush. */

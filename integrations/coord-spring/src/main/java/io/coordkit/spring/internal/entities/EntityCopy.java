@@ -10,6 +10,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.function.BiPredicate;
 import java.util.function.Predicate;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
@@ -24,6 +25,7 @@ import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.engine.spi.Status;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
+import org.hibernate.type.BasicType;
 import org.hibernate.type.CollectionType;
 import org.hibernate.type.OneToOneType;
 import org.hibernate.type.Type;
@@ -88,12 +90,16 @@ final class EntityCopy {
     /** Whether the entity or one of its collections differs from what the session has loaded, or cannot be compared. */
     boolean mayBeChanged() {
         try {
-            return PropertyChanges.unsaved(session, entity, entry).findAny().isPresent()
+            return unsaved().findAny().isPresent()
                     || collections.entrySet().stream().anyMatch(each -> isChanged(each.getKey(), each.getValue()));
         } catch (RuntimeException e) { // of the application's getters and converters
             log.debug("An entity of {} could not be compared with its loaded state", typeName(), e);
             return true;
         }
+    }
+
+    private IntStream unsaved() {
+        return PropertyChanges.unsaved(session, entity, context.getEntry(entity));
     }
 
     private static boolean isChanged(PersistentCollection<?> collection, CollectionEntry known) {
@@ -157,8 +163,7 @@ final class EntityCopy {
     boolean refresh(EntityWrites writes, boolean isCommitted, boolean withCollections) {
         Object proxy = context.getProxy(key());
         Object[] values = type.getValues(entity);
-        int[] changed =
-                isCommitted ? PropertyChanges.unsaved(session, entity, entry).toArray() : new int[0];
+        int[] changed = isCommitted ? unsaved().toArray() : new int[0];
         boolean keepsCollections = isCommitted && !withCollections && !writes.hasMerged(entity);
         boolean isOnlyChanged = keepsCollections && !writes.mayInclude(key());
         Predicate<Object> isInserted = other -> writes.mayHaveInserted(other) && context.getEntry(other) == null;
@@ -196,45 +201,35 @@ final class EntityCopy {
         for (int i : changed) {
             Type property = type.getPropertyTypes()[i];
             if (!(property.isCollectionType() || property instanceof OneToOneType) || isUnsaved.test(values[i], true)) {
-                isRowWritten |= !reapply(i, values[i], writes);
+                isRowWritten |= reapply(i, values[i], writes);
             }
         }
         if (!isRowWritten) {
-            keepOptimisticLock();
+            EntityStates.keepOptimisticLock(session, entity, entry, changed);
+        }
+        if (entity instanceof SelfDirtinessTracker tracker) { // with bytecode enhancement, a flush stores only these
+            unsaved().forEach(i -> tracker.$$_hibernate_trackChange(type.getPropertyNames()[i]));
         }
         context.getEntry(entity).setLockMode(entry.getLockMode());
         session.setReadOnly(entity, entry.isReadOnly());
         return true;
     }
 
-    /** Changes a property of the reloaded entity again. Returns false if the row wins, at least in one column. */
+    /** Changes a reloaded property again, unless the row wins. Returns whether the change exactly mirrors the row. */
     private boolean reapply(int index, Object changed, EntityWrites writes) {
         Type property = type.getPropertyTypes()[index];
-        String name = type.getPropertyNames()[index];
         Object row = type.getValues(entity)[index];
         row = EntityStates.isUnfetched(row) ? EntityStates.fetch(entity, type, index) : row;
+        Object loaded = EntityStates.mayHaveDefault(entry, index) ? row : entry.getLoadedState()[index];
         List<Object> lost = new ArrayList<>();
-        Object value = PropertyChanges.reconcile(session, property, entry.getLoadedState()[index], changed, row, lost);
-        type.setValue(entity, index, value);
-        if (entity instanceof SelfDirtinessTracker tracker && PropertyChanges.differ(session, property, row, value)) {
-            tracker.$$_hibernate_trackChange(name); // with bytecode enhancement, a flush stores only these
-        }
+        type.setValue(entity, index, PropertyChanges.reconcile(session, property, loaded, changed, row, lost));
         if (!lost.isEmpty() && !writes.hasMerged(entity)) {
             writes.warn(
                     "Local work has changed {} in the caller's entity, but the row has changed too. The entity takes"
                             + " the row's value. To avoid that, load and change the entity in the local work",
-                    typeName() + "." + name);
+                    typeName() + "." + type.getPropertyNames()[index]);
         }
-        return lost.isEmpty();
-    }
-
-    /** Lets the next flush still fail if another writer has updated the row. */
-    private void keepOptimisticLock() {
-        if (type.isVersioned()) {
-            context.getEntry(entity).forceLocked(entity, entry.getVersion());
-        } else if (type.optimisticLockStyle().isAll()) {
-            Arrays.setAll(context.getEntry(entity).getLoadedState(), i -> entry.getLoadedState()[i]);
-        }
+        return property instanceof BasicType && !PropertyChanges.differ(session, property, changed, row);
     }
 
     private void attach(Object[] written, Collection<CollectionEntry> detached) {

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.IntStream;
 import org.hibernate.Hibernate;
+import org.hibernate.annotations.DynamicInsert;
 import org.hibernate.bytecode.enhance.spi.LazyPropertyInitializer;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SessionImplementor;
@@ -15,6 +16,7 @@ import org.hibernate.persister.entity.EntityPersister;
 import org.hibernate.type.BasicType;
 import org.hibernate.type.CompositeType;
 import org.hibernate.type.Type;
+import org.springframework.core.annotation.AnnotationUtils;
 
 /** Copies the property values of entities. Stateless. */
 final class EntityStates {
@@ -54,6 +56,29 @@ final class EntityStates {
         var interceptor = persister.getBytecodeEnhancementMetadata().extractInterceptor(entity);
         interceptor.getInitializedLazyAttributeNames().remove(persister.getPropertyNames()[index]);
         return interceptor.readObject(entity, persister.getPropertyNames()[index], null);
+    }
+
+    /** Whether the session may have left a column to its default, and has not read the row since. */
+    static boolean mayHaveDefault(EntityEntry entry, int index) {
+        EntityPersister type = entry.getPersister();
+        return entry.getLoadedState()[index] == null
+                && (!type.getPropertyInsertability()[index]
+                        || AnnotationUtils.findAnnotation(type.getMappedClass(), DynamicInsert.class) != null)
+                && entry.getMaybeLazySet() == null; // Hibernate sets this when it reads the entity from a row
+    }
+
+    /** Lets an update of a reloaded entity still conflict with other writers. It could otherwise store half a change. */
+    static void keepOptimisticLock(SessionImplementor session, Object entity, EntityEntry old, int[] changed) {
+        EntityEntry reloaded = session.getPersistenceContextInternal().getEntry(entity);
+        var style = old.getPersister().optimisticLockStyle();
+        if (old.getPersister().isVersioned()) {
+            reloaded.forceLocked(entity, old.getVersion());
+        } else if (style.isAllOrDirty()
+                && PropertyChanges.unsaved(session, entity, reloaded).findAny().isPresent()) {
+            Object[] row = reloaded.getLoadedState();
+            IntStream compared = style.isAll() ? IntStream.range(0, row.length) : IntStream.of(changed);
+            compared.forEach(i -> row[i] = old.getLoadedState()[i]);
+        }
     }
 
     /** Returns actions that restore the entity's properties, and the elements of its loaded collections. */

@@ -1,8 +1,12 @@
 package io.coordkit.spring.internal.entities;
 
+import java.math.BigDecimal;
+import java.math.RoundingMode;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
+import java.time.Instant;
+import java.time.temporal.ChronoField;
 import java.time.temporal.Temporal;
+import java.util.Date;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntPredicate;
@@ -55,7 +59,7 @@ final class PropertyChanges {
      */
     static Object reconcile(
             SessionImplementor session, Type type, Object loaded, Object changed, Object row, List<Object> lost) {
-        if (EntityStates.isUnfetched(loaded) || !differ(session, type, loaded, row) || isRounded(loaded, row)) {
+        if (EntityStates.isUnfetched(loaded) || !differ(session, type, loaded, row) || isStoredAs(loaded, row)) {
             return changed;
         }
         if (type instanceof ComponentType parts
@@ -75,12 +79,29 @@ final class PropertyChanges {
         return row;
     }
 
-    /** A session that has stored a time keeps its nanoseconds in the loaded state. The column has microseconds. */
-    private static boolean isRounded(Object loaded, Object row) {
-        return loaded instanceof Temporal exact
-                && row instanceof Temporal stored
-                && exact.isSupported(ChronoUnit.NANOS)
-                && Duration.between(exact, stored).abs().compareTo(ChronoUnit.MICROS.getDuration()) < 0;
+    /** After a write, the loaded state has the value that the session has sent. A column may round or pad that. */
+    private static boolean isStoredAs(Object sent, Object row) {
+        if (sent instanceof BigDecimal exact && row instanceof BigDecimal stored) {
+            return exact.setScale(stored.scale(), RoundingMode.HALF_UP).compareTo(stored) == 0;
+        }
+        if (sent instanceof String exact && row instanceof String stored) {
+            return exact.stripTrailing().equals(stored.stripTrailing());
+        }
+        if (asTime(sent) instanceof Temporal exact && asTime(row) instanceof Temporal stored) {
+            // The column has at least the digits of the row's value. Some databases round, others truncate.
+            BigDecimal fraction = BigDecimal.valueOf(stored.get(ChronoField.NANO_OF_SECOND), 9);
+            long step = fraction.stripTrailingZeros().ulp().movePointRight(9).longValue();
+            return Duration.between(exact, stored).abs().compareTo(Duration.ofNanos(step)) < 0;
+        }
+        return false;
+    }
+
+    @SuppressWarnings("JavaUtilDate") // java.sql.Date has no toInstant
+    private static @Nullable Object asTime(Object value) {
+        if (value instanceof Date date) {
+            return Instant.ofEpochMilli(date.getTime());
+        }
+        return value instanceof Temporal time && time.isSupported(ChronoField.NANO_OF_SECOND) ? time : null;
     }
 
     static boolean differ(SessionImplementor session, Type type, Object before, Object after) {
