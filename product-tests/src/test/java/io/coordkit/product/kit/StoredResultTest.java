@@ -119,6 +119,17 @@ class StoredResultTest {
         }
     }
 
+    @Test
+    void withOnlyLocalWork_onlyTheRetryLoads() throws Exception {
+        try (Coordkit kit = shop().open()) {
+            Callable<String> run = () -> begin(kit)
+                    .runOrLoad(tx -> nextOrder(), (connection, order) -> {}, () -> "stored")
+                    .orElseThrow();
+
+            assertThat(List.of(run.call(), run.call())).containsExactly("order 1", "stored");
+        }
+    }
+
     private String savedOrder() {
         return Jdbi.create(database)
                 .withHandle(db ->

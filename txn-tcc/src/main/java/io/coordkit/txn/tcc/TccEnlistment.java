@@ -185,6 +185,11 @@ final class TccEnlistment implements TccTransaction {
                     : Optional.empty();
         }
         if (stored != null) { // it has the earlier run's value, or says why not
+            log.info(
+                    "Transaction {}: its body has failed, and the outcome is {}",
+                    gid(),
+                    outcome.getClass().getSimpleName(),
+                    failure);
             return Optional.of(outcome);
         }
         if (outcome instanceof Outcome.Unknown<T> unknown) {

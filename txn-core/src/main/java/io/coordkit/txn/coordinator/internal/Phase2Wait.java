@@ -69,7 +69,7 @@ final class Phase2Wait {
     }
 
     /**
-     * Waits until the coordinator's own databases have answered their first commit attempt. Warns if one has not committed.
+     * Waits until the coordinator's own databases have answered their first commit attempt. Warns if one has failed or is late.
      *
      * @param end the end of the second phase. It counts too, because a concurrent retry of the gid takes that phase over
      */
@@ -86,7 +86,7 @@ final class Phase2Wait {
             throw new IllegalStateException("the end of a second phase never fails", e);
         }
         List<String> uncommitted = commits.uncommitted();
-        if (!uncommitted.isEmpty() && !end.getNow(false) && warnings.tryPass()) {
+        if (!uncommitted.isEmpty() && !end.getNow(false) && !closing.isDone() && warnings.tryPass()) {
             log.warn(
                     "Transaction {} is committed, but its writes are not visible yet in the databases {}. Their commits"
                             + " are retried. Until then, a plain read there returns old values, also under a lock. Check"

@@ -237,15 +237,17 @@ final class TransactionRunner {
     }
 
     /**
-     * Two runs of a gid on one coordinator can have equal deadlines and branches. But a log that has stored this proposal
-     * returns its very branches, while one that has found an entry returns those that it has read.
+     * Two runs of a gid on one coordinator can make equal proposals. But a log that has stored this one returns an entry
+     * with its very objects, while a log that has found an entry returns what it has read. Each run has its own branches.
+     * Without branches, only local work has an effect, and then the log is a database.
      */
-    @SuppressWarnings("ReferenceEquality")
+    @SuppressWarnings({"ReferenceEquality", "StringEquality"})
     private static boolean isProvablyWritten(TxnProposal proposal, TxnRecord entry) {
+        List<TxnBranch> stored = entry.branches();
         return isWritten(proposal, entry)
-                && !entry.branches().isEmpty()
-                && proposal.branches().stream()
-                        .anyMatch(branch -> branch == entry.branches().get(0));
+                && (stored.isEmpty()
+                        ? entry.gid() == proposal.gid()
+                        : proposal.branches().stream().anyMatch(branch -> branch == stored.get(0)));
     }
 
     /**
