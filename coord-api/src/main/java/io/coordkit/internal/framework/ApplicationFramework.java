@@ -135,6 +135,9 @@ public interface ApplicationFramework {
      */
     default void releaseHandles(boolean flushes) {}
 
+    /** Makes this thread's idle sessions return their connections, so that none crosses the edge of a two-phase body. */
+    default void returnIdleConnections() {}
+
     /**
      * A transaction with the application's code, as a framework drives it. The framework first says whether it can
      * use a lent connection. Then it calls {@link #work}, {@link #beforeCommit}, {@link #allowEnd} and {@link #ended}.

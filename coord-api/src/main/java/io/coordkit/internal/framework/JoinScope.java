@@ -24,8 +24,12 @@ public final class JoinScope {
         /** Its name in messages. */
         String name();
 
-        /** True for the body of a two-phase commit; false for a step or local work. */
+        /** True for the body of a two-phase commit, and for an XA participant's work; false for a step or local work. */
         boolean isBody();
+
+        default boolean isOfParticipant() {
+            return false;
+        }
 
         /** Whether the source's database takes part in this transaction. */
         boolean covers(JoiningSource source);

@@ -47,6 +47,7 @@ import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
@@ -458,13 +459,18 @@ abstract class JoiningContract {
         }
     }
 
-    @Test
-    void jpa_getsOneWarning_butATransactionThatBeginsInTheBodyJoins() {
+    private LocalContainerEntityManagerFactoryBean jpa() {
         LocalContainerEntityManagerFactoryBean jpa = new LocalContainerEntityManagerFactoryBean();
         jpa.setDataSource(north);
         jpa.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
         jpa.setPackagesToScan(Account.class.getPackageName());
         jpa.afterPropertiesSet();
+        return jpa;
+    }
+
+    @Test
+    void jpa_getsOneWarning_butATransactionThatBeginsInTheBodyJoins() {
+        LocalContainerEntityManagerFactoryBean jpa = jpa();
         try (Warnings warnings = new Warnings(WARNINGS)) {
             var factory = Objects.requireNonNull(jpa.getObject());
             var entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
@@ -476,34 +482,70 @@ abstract class JoiningContract {
         }
     }
 
-    /** The further rules for a service that has given Coordkit the joining source. */
-    abstract static class OnJoiningSource extends JoiningContract {
-        @Test
-        void messagesAndSagas_joinTheBranch_withoutTransactional() throws Exception {
-            assertRowsJoin("plain", Runnable::run);
+    @Test
+    void aSessionOfOpenInView_bringsNoConnectionIntoTheBody_andKeepsNoHandle() {
+        LocalContainerEntityManagerFactoryBean jpa = jpa();
+        var factory = Objects.requireNonNull(jpa.getObject());
+        TransactionTemplate ofJpa = transaction(new JpaTransactionManager(factory));
+        Bank.Work debit =
+                () -> ofJpa.executeWithoutResult(status -> bank.sql("north").update(DEBIT));
+        try (var view = factory.createEntityManager()) {
+            TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(view));
+            assertAtomic(debit);
+            assertThat(view.find(Account.class, "ann").balance).isEqualTo(30);
+            bank.transfer(0, debit);
+            assertThat(bank.balances()).containsExactly(-40, 170);
+        } finally {
+            TransactionSynchronizationManager.unbindResourceIfPossible(factory);
+            jpa.destroy();
         }
+    }
 
-        @Test
-        void callsThatWouldCommitAlone_areRejected() {
-            Saga<String> saga = saga("alone", new CopyOnWriteArrayList<>());
-            assertThatThrownBy(() -> bank.transfer(0, () -> bank.kit.sagas().start(saga, "one", "")))
-                    .hasMessageContaining("startInTransaction");
-            assertThatThrownBy(() -> bank.transfer(0, () -> bank.kit.outbox().inTransaction(connection -> 1)))
-                    .hasMessageContaining("would commit on its own");
-        }
+    @Test
+    void messagesAndSagas_joinTheBranch_afterATransactionalMethodHasUsedThePool() throws Exception {
+        assertRowsJoin(
+                "audited",
+                work -> transaction().executeWithoutResult(status -> {
+                    bank.sql("northPool").queryForList("SELECT name FROM account");
+                    work.run();
+                }));
+    }
 
-        @Test
-        void aFailedOnce_abortsTheTransaction_alsoIfTheBodyGoesOn() {
-            Bank.Work half = () -> assertThatThrownBy(() -> bank.kit
-                            .outbox()
-                            .inbox("half")
-                            .once("one", connection -> {
-                                bank.sql("north").update(DEBIT);
-                                throw new IllegalStateException("planned");
-                            }))
-                    .hasMessage("planned");
-            assertThatThrownBy(() -> bank.transfer(70, half)).isInstanceOf(TxnException.class);
-            assertThat(bank.balances()).containsExactly(100, 100);
-        }
+    @Test
+    void aMessage_joinsATransactionalMethodThatHasUsedThePool_alsoOutsideOfABody() throws Exception {
+        List<String> delivered = new CopyOnWriteArrayList<>();
+        bank.kit.outbox().deliverTo("outside", message -> delivered.add("message"));
+        transaction().executeWithoutResult(status -> {
+            bank.sql("northPool").queryForList("SELECT name FROM account");
+            bank.kit.outbox().send("outside", null, Codec.text(), "paid");
+        });
+        bank.kit.awaitIdle(MAX_WAIT);
+        assertThat(delivered).hasSize(1);
+    }
+
+    @Test
+    void messagesAndSagas_joinTheBranch_withoutTransactional() throws Exception {
+        assertRowsJoin("plain", Runnable::run);
+    }
+
+    @Test
+    void callsThatWouldCommitAlone_areRejected() {
+        Saga<String> saga = saga("alone", new CopyOnWriteArrayList<>());
+        assertThatThrownBy(() -> bank.transfer(0, () -> bank.kit.sagas().start(saga, "one", "")))
+                .hasMessageContaining("startInTransaction");
+        assertThatThrownBy(() -> bank.transfer(0, () -> bank.kit.outbox().inTransaction(connection -> 1)))
+                .hasMessageContaining("would commit on its own");
+    }
+
+    @Test
+    void aFailedOnce_abortsTheTransaction_alsoIfTheBodyGoesOn() {
+        Bank.Work half =
+                () -> assertThatThrownBy(() -> bank.kit.outbox().inbox("half").once("one", connection -> {
+                            bank.sql("north").update(DEBIT);
+                            throw new IllegalStateException("planned");
+                        }))
+                        .hasMessage("planned");
+        assertThatThrownBy(() -> bank.transfer(70, half)).isInstanceOf(TxnException.class);
+        assertThat(bank.balances()).containsExactly(100, 100);
     }
 }

@@ -2,7 +2,7 @@ package io.coordkit.joining;
 
 import io.coordkit.testkit.server.Servers;
 
-class PostgreSqlJoiningTest extends JoiningContract.OnJoiningSource {
+class PostgreSqlJoiningTest extends JoiningContract {
     @Override
     Bank open() {
         return new Bank(Servers.shared().postgreSql(), "north");

@@ -134,7 +134,10 @@ final class ParticipantPreparation<P> {
             if (earlier.isPresent()) {
                 return earlier.get();
             }
-            work.run(new XaStep(call, BranchHandles.on(branch.lent()).open(), holds), read(reader, call));
+            JoinedBody.runWork(call.gid(), database.name(), branch.lent(), () -> {
+                work.run(new XaStep(call, BranchHandles.on(branch.lent()).open(), holds), read(reader, call));
+                return true;
+            });
             if (holds != null) {
                 holds.check();
             }

@@ -2,7 +2,7 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.config.internal.TwoPhaseSetting;
 import io.coordkit.internal.logging.LogText;
-import io.coordkit.jdbc.internal.runner.JoiningDataSource;
+import io.coordkit.jdbc.internal.runner.JoiningSources;
 import io.coordkit.txn.TwoPhaseTransaction;
 import io.coordkit.txn.spi.TxnNames;
 import java.time.Duration;
@@ -90,9 +90,9 @@ public record XaDatabase(
 
     /**
      * Returns a data source through which unchanged {@code JdbcTemplate}, MyBatis and Jdbi code takes part in two-phase
-     * commits. On the thread of a transaction's body, its connections are handles to that transaction's branch. In a
-     * step or in local work on the same pool, they are handles to that transaction. Elsewhere they come from the pool.
-     * Needs no open coordinator, and does not connect yet. Thread-safe.
+     * commits. On the thread of a transaction's body, or of an {@link XaParticipant}'s work, its connections are handles
+     * to that transaction's branch. In a step or in local work on the same pool, they are handles to that transaction.
+     * Elsewhere they come from the pool. Needs no open coordinator, and does not connect yet. Thread-safe.
      *
      * <p>A handle simulates auto-commit, which is initially on. {@code close}, {@code commit} and {@code setReadOnly} do
      * not reach the database, but savepoints do. {@code rollback}, or {@code close} with uncommitted writes, aborts the
@@ -100,12 +100,12 @@ public record XaDatabase(
      * while one is open, a request for a higher isolation level, and a write in the body on a connection that was
      * borrowed before it.
      *
-     * @param name the name under which the coordinator knows the database
+     * @param name the name under which the coordinator or participant knows the database
      * @param pool the application's pool for that same database. The result never closes it
      */
     public static DataSource joining(String name, DataSource pool) {
         TxnNames.participant(name);
-        return new JoiningDataSource(name, Objects.requireNonNull(pool, "pool"));
+        return JoiningSources.create(name, Objects.requireNonNull(pool, "pool"));
     }
 
     /** A copy with another maximum number of connections. */

@@ -114,7 +114,8 @@ public final class XaParticipant<P> implements BranchEndpoint, WorkGate.Owner {
     @FunctionalInterface
     public interface Work<P> {
         /**
-         * Does the work of one branch. All writes must use the given handle, which has an open transaction.
+         * Does the work of one branch. All writes must use the given handle, which has an open transaction, or a source of
+         * {@link XaDatabase#joining} with the name of the participant's database.
          *
          * @throws RefusedException to abort the whole transaction, for example because the stock is too low. After any
          *     other exception the work is tried again until the transaction's deadline

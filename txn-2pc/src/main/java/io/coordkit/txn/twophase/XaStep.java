@@ -40,7 +40,7 @@ public final class XaStep {
         return call;
     }
 
-    /** Jdbi's handle on the branch's open transaction. All writes must use it, or its connection. */
+    /** Jdbi's handle on the branch's open transaction. All writes must use it, its connection, or {@link XaDatabase#joining}. */
     public Handle handle() {
         return handle;
     }

@@ -5,8 +5,13 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.Coordkit;
 import io.coordkit.txn.TwoPhase;
+import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.spi.InquiryReply;
+import io.coordkit.txn.spi.Operation;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jdbi.v3.core.Jdbi;
@@ -65,6 +70,39 @@ class JoiningSourceTest {
         assertThat(balance()).isEqualTo(100);
         begin().run(tx -> debit()).orElseThrow();
         assertThat(balance()).isEqualTo(30);
+    }
+
+    private XaParticipant<byte[]> participant(Runnable work) {
+        return XaParticipant.<byte[]>on(
+                        XaDatabase.of("north", pool), (handle, call, payload) -> work.run(), bytes -> bytes)
+                .asks("home", inquiry -> CompletableFuture.completedStage(new InquiryReply.Undecided()))
+                .open();
+    }
+
+    @Test
+    void jdbi_joinsTheWorkOfAParticipant() {
+        try (XaParticipant<byte[]> participant = participant(this::debit)) {
+            for (Operation end : List.of(Operation.CANCEL, Operation.CONFIRM)) {
+                assertThat(TestShop.call(participant, end.name(), Operation.TRY))
+                        .isInstanceOf(BranchReply.Done.class);
+                assertThat(balance()).isEqualTo(100);
+                assertThat(TestShop.call(participant, end.name(), end)).isInstanceOf(BranchReply.Done.class);
+            }
+        }
+        assertThat(balance()).isEqualTo(30);
+    }
+
+    @Test
+    void aRollback_failsTheWorkOfAParticipant_alsoIfItGoesOn() {
+        Runnable undone = () -> accounts.useTransaction(db -> {
+            db.execute("UPDATE account SET balance = 0");
+            db.rollback();
+        });
+        try (XaParticipant<byte[]> participant = participant(undone)) {
+            assertThatThrownBy(() -> TestShop.call(participant, "undone", Operation.TRY))
+                    .hasStackTraceContaining("a local transaction was rolled back");
+        }
+        assertThat(balance()).isEqualTo(100);
     }
 
     @Test

@@ -45,9 +45,16 @@ public final class CallerTransactions {
                 .or(() -> joiningInBody().flatMap(JoiningSource::connectionOfBody));
     }
 
-    /** A router is asked for its target only in a body. */
+    /** A joining source and its pool are one database. A router is asked for its target only in a body. */
     private Optional<JoiningSource> joiningInBody() {
-        return JoinScope.bodies().findAny().flatMap(any -> JoiningSource.behind(source));
+        if (JoinScope.bodies().findAny().isEmpty()) {
+            return Optional.empty();
+        }
+        return JoiningSource.behind(source)
+                .or(() -> JoiningSources.all()
+                        .filter(joining -> joining.pool().equals(source)
+                                && JoinScope.joinedBy(joining).isPresent())
+                        .findAny());
     }
 
     /** Rejects a call that commits on its own, if the data source joins a two-phase body on this thread. */

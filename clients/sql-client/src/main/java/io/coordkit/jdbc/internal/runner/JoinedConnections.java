@@ -90,7 +90,8 @@ public final class JoinedConnections {
                     if (arguments != null || !method.getName().equals("rollback")) {
                         return DriverCalls.invoke(shared, method, arguments);
                     }
-                    rollBack("a local transaction was rolled back, and Coordkit cannot undo only its writes");
+                    rollBack(
+                            "a local transaction was rolled back. That aborts the whole transaction, even after only reads");
                 }
             }
             return null;
@@ -115,10 +116,10 @@ public final class JoinedConnections {
         private void beginTransaction() throws SQLException {
             if (!equals(inTransaction.get()) && !inTransaction.compareAndSet(null, this)) {
                 throw new SQLFeatureNotSupportedException(
-                        "A second local transaction, such as one with REQUIRES_NEW, cannot begin in transaction '"
-                                + name
-                                + "', because it could not commit on its own. Let it join the first one, or run it on"
-                                + " the plain pool",
+                        "A second local transaction cannot begin in transaction '" + name
+                                + "', because it could not commit on its own. Look for REQUIRES_NEW, or for Jdbi's"
+                                + " useTransaction inside @Transactional. Use only the first transaction, or run the"
+                                + " second one on the plain pool",
                         CommitBlocker.NOT_SUPPORTED);
             }
         }

@@ -13,11 +13,11 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /** Lends a handle to the transaction of this thread's {@link JoinScope}, or else a connection of the pool. Thread-safe. */
-public final class JoiningDataSource extends PoolWrapper implements JoiningSource {
+final class JoiningDataSource extends PoolWrapper implements JoiningSource {
     private final String database;
     private final ApplicationFramework framework = ApplicationFramework.onClassPath();
 
-    public JoiningDataSource(String database, DataSource pool) {
+    JoiningDataSource(String database, DataSource pool) {
         super(JoiningSource.poolOf(pool));
         this.database = database;
     }
@@ -82,7 +82,7 @@ public final class JoiningDataSource extends PoolWrapper implements JoiningSourc
                 + (body.covers(this)
                         ? "its connection was borrowed before the body, or with another account. Call run outside of"
                                 + " @Transactional and of open sessions"
-                        : "the coordinator has no database of that name. Correct the name in XaDatabase.joining")
+                        : "the coordinator or participant has no database of that name. Correct the name in XaDatabase.joining")
                 + ". For a write that should commit on its own, use the plain pool";
     }
 

@@ -48,6 +48,7 @@ final class BodyWarnings implements TransactionExecutionListener {
         if (!next.isReadOnly() && next.isNewTransaction()) {
             JoinScope.bodies()
                     .findFirst()
+                    .filter(body -> !body.isOfParticipant())
                     .filter(body -> DataSourceKeys.ofManager(manager).isPresent() && !joinsBody())
                     .ifPresent(body -> warnOnce(COMMITS_ALONE, body.name(), next));
         }

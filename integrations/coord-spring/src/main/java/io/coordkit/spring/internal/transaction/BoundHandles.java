@@ -2,6 +2,7 @@ package io.coordkit.spring.internal.transaction;
 
 import io.coordkit.internal.framework.JoiningSource;
 import io.coordkit.internal.sql.DriverTypes;
+import io.coordkit.spring.internal.entities.ViewSessions;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -18,6 +19,14 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 final class BoundHandles {
     private BoundHandles() {}
+
+    /** With open-in-view, Hibernate would keep a handle after the body, or bring a pool's connection into it. */
+    static void returnIdleConnections() {
+        if (OuterTransactions.HAS_HIBERNATE) {
+            ViewSessions.returnIdleConnections(
+                    TransactionSynchronizationManager.getResourceMap().values());
+        }
+    }
 
     /** @param flushes whether to send the statements that MyBatis has batched */
     static void release(boolean flushes) {

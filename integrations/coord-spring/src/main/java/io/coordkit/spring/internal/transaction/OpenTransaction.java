@@ -57,14 +57,21 @@ record OpenTransaction(ConnectionHolder holder) implements TransactionSynchroniz
     /** The transaction may be on a joining source for this pool, or on the pool of this joining source. */
     private static DataSource keyOf(DataSource source) {
         DataSource key = DataSourceKeys.of(source);
-        if (BoundResources.peek(key) != null) {
+        if (isOpenOn(key)) {
             return key;
         }
         return TransactionSynchronizationManager.getResourceMap().keySet().stream()
                 .filter(bound -> bound instanceof DataSource other && DataSourceKeys.areTwins(key, other))
                 .map(DataSource.class::cast)
+                .filter(twin -> isOpenOn(twin) || BoundResources.peek(key) == null)
                 .findFirst()
                 .orElse(key);
+    }
+
+    private static boolean isOpenOn(DataSource key) {
+        return BoundResources.peek(key) instanceof ConnectionHolder holder
+                && (holder instanceof ThreadBoundConnection
+                        || TransactionSynchronizationManager.hasResource(new OpenTransaction(holder)));
     }
 
     private static boolean holds(ConnectionHolder holder, Connection connection) {

@@ -117,6 +117,13 @@ public class SpringFramework implements ApplicationFramework {
     }
 
     @Override
+    public void returnIdleConnections() {
+        if (hasJdbc) {
+            BoundHandles.returnIdleConnections();
+        }
+    }
+
+    @Override
     public void markRollbackOnly(DataSource source, Connection connection) {
         if (hasJdbc) {
             OpenTransaction.markRollbackOnly(source, connection);
