@@ -69,6 +69,7 @@
 
     <!-- That of Quarkus 3.33. -->
     <agroal.version>3.0.1</agroal.version>
+    <animal-sniffer.version>1.28</animal-sniffer.version>
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <atomikos.version>6.0.0</atomikos.version>
@@ -251,6 +252,12 @@
         <groupId>org.checkerframework</groupId>
         <artifactId>checker-qual</artifactId>
         <version>${checker-qual.version}</version>
+      </dependency>
+      <dependency>
+        <!-- grpc-netty asks for an older one than the rest of gRPC. -->
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>animal-sniffer-annotations</artifactId>
+        <version>${animal-sniffer.version}</version>
       </dependency>
       <dependency>
         <groupId>org.postgresql</groupId>
