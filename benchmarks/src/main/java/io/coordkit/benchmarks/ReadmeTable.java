@@ -24,7 +24,11 @@ final class ReadmeTable {
                     "Redis, 8 threads with their own reentrant locks",
                     "Spring's `RedisLockRegistry`",
                     twice(RedisTable::besideSpring, 15)),
-            new Row("RLock", "Redis, 8 threads with their own reentrant locks", "Redisson's `RLock`", twice(RedisTable::besideRLock, 15)),
+            new Row(
+                    "RLock",
+                    "Redis, 8 threads with their own reentrant locks",
+                    "Redisson's `RLock`",
+                    twice(RedisTable::besideRLock, 15)),
             new Row(
                     "Redlock",
                     "Redlock on 3 servers, 8 threads with their own locks",
