@@ -50,6 +50,7 @@ soak: ## run everything at full size and with new seeds, then make faults and ma
 	scripts/install-test-servers --soak
 	MODULES_AT_ONCE=$(or $(MODULES_AT_ONCE),3) scripts/run-tests $(SOAK) -Pall-suites -Psoak -Dcoordkit.full=true
 	$(if $(SOAK),,scripts/run-tests coord-spring-boot-starter -Dboot=4.1)
+	$(if $(SOAK),,scripts/test-oldest-clients)
 	$(if $(SOAK),,$(MAKE) compatibility)
 	$(if $(SOAK),,$(MAKE) faults FAULTS=$(or $(FAULTS),PT10M))
 	$(if $(SOAK),,$(MAKE) conformance)

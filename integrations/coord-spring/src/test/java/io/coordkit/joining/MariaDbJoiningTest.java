@@ -1,8 +1,10 @@
 package io.coordkit.joining;
 
 import io.coordkit.testkit.server.Servers;
+import org.junit.jupiter.api.Tag;
 
 /** Here Coordkit has the plain pool, and only the repositories have the joining source. */
+@Tag("one-boot")
 class MariaDbJoiningTest extends JoiningContract {
     @Override
     Bank open() {

@@ -26,11 +26,13 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.springframework.boot.SpringBootVersion;
 
 /** Runs all {@link Rules} for each place, stack and database, and prints the matrix. The six places run at the same time. */
+@Tag("one-boot")
 @CoordkitServers
 class RunnerContractTest {
     /** The results of the rules, by the beginning of their line. */

@@ -9,6 +9,7 @@ import io.coordkit.testkit.ChildJvm;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.boot.WebApplicationType;
@@ -16,6 +17,7 @@ import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
 import org.springframework.boot.builder.SpringApplicationBuilder;
 
 /** A worker that is about to exit says why. It needs its own JVM, because any thread of another test would count. */
+@Tag("one-boot")
 class KeepAliveTest {
 
     @ImportAutoConfiguration({CoordkitAutoConfiguration.class, OutboxAutoConfiguration.class})

@@ -15,12 +15,14 @@ import io.coordkit.tenants.TenantDatabase.Separation;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Tcc;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The hook as a bean, with each usual way to keep tenants apart. */
+@Tag("one-boot")
 class HookBeanTest {
     @ParameterizedTest
     @EnumSource
