@@ -13,8 +13,6 @@ import io.coordkit.time.Scheduler.Scheduled;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
-import java.util.Objects;
-import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -22,6 +20,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -32,14 +31,14 @@ import org.slf4j.event.Level;
  * that the transition has requested: calls to the store, answers to waiters, timers, callbacks, events and log lines.
  *
  * <p>Transitions run under a guard, which is a local lock. The actions run after the guard is released, so that no code
- * of the backend or of the user runs under it. If the client is fair or the lock is a read-write lock, each waiter has
- * its own instance of this class, and so its own position in the store's queue.
+ * of the backend or of the user runs under it. The {@link LockEntry} decides which callers share a driver.
  */
 final class LockDriver implements LockEffects {
     private static final Logger log = LoggerFactory.getLogger(LockDriver.class);
 
     private final LockId id;
     private final LockEngine client;
+    private final LockEntry entry;
     private final LockTiming timing;
     private final ReentrantLock guard = new ReentrantLock();
     private final EffectQueue effects = new EffectQueue();
@@ -48,9 +47,10 @@ final class LockDriver implements LockEffects {
     private @Nullable LockRequest watched;
     private volatile boolean releaseGivenUp;
 
-    LockDriver(LockId id, LockEngine client) {
+    LockDriver(LockId id, LockEngine client, LockEntry entry) {
         this.id = id;
         this.client = client;
+        this.entry = entry;
         FixedLease lease = id.lease();
         LockOptions options = client.options;
         if (lease == null || id.isRenewed()) {
@@ -105,35 +105,34 @@ final class LockDriver implements LockEffects {
         return ended;
     }
 
-    /** Returns whether the store never acknowledged a release. */
-    boolean hasGivenUpRelease() {
-        return releaseGivenUp;
+    /** Returns a future that completes when each release that these drivers have begun has reached a stage. */
+    static CompletableFuture<?> releasesOf(
+            Stream<LockDriver> locks, Function<LockRequest, CompletableFuture<?>> stage) {
+        return CompletableFuture.allOf(locks.flatMap(lock -> lock.compute(LockState::releases).stream())
+                .map(stage)
+                .toArray(CompletableFuture<?>[]::new));
     }
 
-    /** Calls {@link LockState#refresh}. If this driver's request is held back, the oldest one is repeated instead. */
+    /** Calls {@link LockState#join}. No new request is sent to the store until {@code turn} is complete. */
+    boolean join(Waiter waiter, CompletableFuture<?> turn) {
+        if (turn.isDone()) {
+            return compute(now -> now.join(waiter));
+        }
+        boolean joined = compute(now -> now.joinDelayed(waiter));
+        var unused = turn.whenComplete((done, failure) -> update(LockState::endDelay));
+        return joined;
+    }
+
     void refresh() {
-        Objects.requireNonNullElse(client.ahead(this), this).update(LockState::refresh);
+        entry.refresh(this);
     }
 
-    /** Ends a wait. If this driver's request is held back, the oldest one shows whether the store answers. */
     void timeOut(Waiter waiter) {
-        LockDriver ahead = client.ahead(this);
-        if (ahead == null) {
-            update(now -> now.timeOut(waiter));
-        } else {
-            Optional<LockState.Outage> outage = ahead.compute(now -> Optional.ofNullable(now.outage()));
-            update(now -> now.timeOut(waiter, outage.orElse(null)));
-        }
+        entry.timeOut(this, waiter);
     }
 
-    /** Calls {@link LockState#timeOutAfterAnswer}. A request that is held back counts the oldest one's answer. */
     void timeOutAfterAnswer(Waiter waiter) {
-        LockDriver ahead = client.ahead(this);
-        if (ahead != null && ahead.compute(now -> now.outage() == null)) {
-            update(now -> now.timeOut(waiter, null));
-        } else {
-            update(now -> now.timeOutAfterAnswer(waiter));
-        }
+        entry.timeOutAfterAnswer(this, waiter);
     }
 
     /** Changes the state, then carries out the requested actions. */
@@ -207,7 +206,7 @@ final class LockDriver implements LockEffects {
                 now.answered(request, answer, error);
             });
             if (answer instanceof Answer.Pending) {
-                client.queued(this);
+                entry.queued(this);
             }
         });
     }
@@ -242,6 +241,9 @@ final class LockDriver implements LockEffects {
             observe(new LockAcquired(id.name(), ownership.token(), waited, handedOver));
         } finally {
             waiter.acquired(new LockHold(this, ownership));
+        }
+        if (!handedOver) {
+            entry.granted(this);
         }
     }
 
@@ -327,7 +329,7 @@ final class LockDriver implements LockEffects {
 
     @Override
     public void retired() {
-        client.retired(this);
+        entry.retired(this, !releaseGivenUp);
         ended.complete(null);
     }
 }

@@ -9,14 +9,12 @@ import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.LockRuntime;
 import io.coordkit.lock.Mutex;
 import io.coordkit.lock.spi.LockBackend;
-import io.coordkit.observe.CoordEvent.LockNotAcquired;
 import io.coordkit.observe.CoordEvent.LockRequested;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.time.Uninterruptibly;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -24,16 +22,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The locks of one {@link LockClient}. It has one {@link LockDriver} for each lock in use, and one
- * {@link RenewalWatchdog} for all locks. If the client is fair, or the lock is a read-write lock, each waiter has its
- * own {@link LockDriver}, and so its own position in the store's queue; see {@link SeparateRequests}. Otherwise the
- * callers that wait for a mutex with the same lease share one driver, beside that of the callers without a lease.
- * Thread-safe.
+ * The locks of one {@link LockClient}. It has one {@link LockEntry} for each lock in use, and one
+ * {@link RenewalWatchdog} for all locks. Thread-safe.
  */
 public final class LockEngine {
     /** The low bits of a fencing token, which count the hand-overs within one client. */
@@ -60,11 +54,7 @@ public final class LockEngine {
     /** The latest release for which a thread has waited in vain. */
     volatile CompletableFuture<?> overdueRelease = CompletableFuture.completedFuture(null);
 
-    private final ConcurrentHashMap<String, LockDriver> shared = new ConcurrentHashMap<>();
-    private final ConcurrentHashMap<LockId.Lock, SeparateRequests> separate = new ConcurrentHashMap<>();
-    /** Those of the separate drivers that further callers with the same lease can join. */
-    private final ConcurrentHashMap<LockId, LockDriver> leaseQueues = new ConcurrentHashMap<>();
-
+    private final ConcurrentHashMap<LockId.Lock, LockEntry> entries = new ConcurrentHashMap<>();
     private final Threads threads = Threads.ofOpener();
     private final AtomicBoolean warnedAtClose = new AtomicBoolean();
     private volatile boolean closed;
@@ -79,7 +69,7 @@ public final class LockEngine {
         this.observer = runtime.observer().forBackend(backend.name());
         this.timing = new LockTiming(runtime.scheduler(), options.ttl());
         this.watchdog = new RenewalWatchdog(this);
-        this.exit = new ExitHook(threads, () -> releasesOf(inUse(), LockRequest::ended));
+        this.exit = new ExitHook(threads, () -> LockDriver.releasesOf(inUse(), LockRequest::ended));
         exit.register();
     }
 
@@ -103,91 +93,15 @@ public final class LockEngine {
     LockDriver enqueue(LockId id, Waiter waiter) {
         requireOpen();
         observer.on(new LockRequested(id.name()));
-        if (options.fair() || id.isReadWrite() || (id.lease() != null && !waiter.waits())) {
-            return enqueueSeparately(id, waiter);
-        }
-        return id.lease() == null
-                ? enqueueShared(shared, id.name(), name -> new LockDriver(id, this), id, waiter)
-                : enqueueShared(leaseQueues, id, this::newSeparateDriver, id, waiter);
-    }
-
-    private LockDriver newSeparateDriver(LockId id) {
-        LockDriver lock = new LockDriver(id, this);
-        register(lock);
-        return lock;
-    }
-
-    private SeparateRequests register(LockDriver lock) {
-        return separate.compute(lock.id().lock(), (key, others) -> {
-            SeparateRequests all = others == null ? new SeparateRequests() : others;
-            all.drivers().add(lock);
-            return all;
-        });
-    }
-
-    /** See {@link SeparateRequests#queued}. */
-    void queued(LockDriver lock) {
-        SeparateRequests all = separate.get(lock.id().lock());
-        if (all != null) {
-            all.queued(lock);
-        }
-    }
-
-    /** See {@link SeparateRequests#ahead}. */
-    @Nullable
-    LockDriver ahead(LockDriver lock) {
-        SeparateRequests all = separate.get(lock.id().lock());
-        return all == null ? null : all.ahead(lock);
-    }
-
-    private LockDriver enqueueSeparately(LockId id, Waiter waiter) {
-        CompletableFuture<?> releases = releasesBefore(waiter, id);
-        LockDriver lock = new LockDriver(id, this);
-        SeparateRequests all = register(lock);
-        if (!join(
-                lock, waiter, waiter.waits() ? CompletableFuture.allOf(releases, all.admit(lock, waiter)) : releases)) {
-            waiter.failed(new IllegalStateException("Lock client was closed while waiting for '" + id.name() + "'"));
-            observer.on(new LockNotAcquired(id.name(), "closed", timing.since(waiter.startedAt())));
+        LockDriver lock = null;
+        while (lock == null) {
+            lock = entries.computeIfAbsent(id.lock(), key -> new LockEntry(this, key))
+                    .enqueue(id, waiter);
         }
         if (closed) {
             lock.update(LockState::shutDown);
         }
         return lock;
-    }
-
-    /** Adds a waiter to the lock. Its first request to the store is sent when {@code turn} is complete. */
-    private static boolean join(LockDriver lock, Waiter waiter, CompletableFuture<?> turn) {
-        boolean delayed = !turn.isDone();
-        if (delayed) {
-            lock.update(state -> state.delay(true));
-        }
-        boolean joined = lock.compute(state -> state.join(waiter));
-        if (delayed) {
-            var unused = turn.whenComplete((done, failure) -> lock.update(state -> state.delay(false)));
-        }
-        return joined;
-    }
-
-    /**
-     * Returns the releases of the same lock that this client has begun with other requests. A call that may take
-     * the store's first answer must wait for them, or it would find the lock busy.
-     */
-    private CompletableFuture<?> releasesBefore(Waiter waiter, LockId id) {
-        SeparateRequests all = separate.get(id.lock());
-        Set<LockDriver> others = all == null ? Set.of() : all.drivers();
-        LockDriver other = id.isSeparate() ? shared.get(id.name()) : null;
-        if (!waiter.mayTakeFirstAnswer() || (others.isEmpty() && other == null)) {
-            return CompletableFuture.completedFuture(null);
-        }
-        return releasesOf(Stream.concat(others.stream(), Stream.ofNullable(other)), LockRequest::releaseAnswered);
-    }
-
-    /** Returns a future that completes when each release that these locks have begun has reached a stage. */
-    private static CompletableFuture<?> releasesOf(
-            Stream<LockDriver> locks, Function<LockRequest, CompletableFuture<?>> stage) {
-        return CompletableFuture.allOf(locks.flatMap(lock -> lock.compute(LockState::releases).stream())
-                .map(stage)
-                .toArray(CompletableFuture<?>[]::new));
     }
 
     void requireOpen() {
@@ -196,35 +110,12 @@ public final class LockEngine {
         }
     }
 
-    private <K> LockDriver enqueueShared(
-            ConcurrentHashMap<K, LockDriver> drivers, K key, Function<K, LockDriver> create, LockId id, Waiter waiter) {
-        CompletableFuture<?> releases = releasesBefore(waiter, id);
-        while (true) {
-            LockDriver lock = drivers.computeIfAbsent(key, create);
-            if (join(lock, waiter, releases)) {
-                if (closed) {
-                    lock.update(LockState::shutDown);
-                }
-                return lock;
-            }
-            drivers.remove(key, lock);
-        }
-    }
-
-    void retired(LockDriver lock) {
-        shared.remove(lock.name(), lock);
-        separate.computeIfPresent(lock.id().lock(), (key, others) -> {
-            others.drivers().remove(lock);
-            return others.drivers().isEmpty() ? null : others;
-        });
-        if (lock.id().lease() != null) {
-            leaseQueues.remove(lock.id(), lock);
-        }
+    void forget(LockId.Lock key, LockEntry retired) {
+        entries.remove(key, retired);
     }
 
     private Stream<LockDriver> inUse() {
-        return Stream.concat(
-                shared.values().stream(), separate.values().stream().flatMap(all -> all.drivers().stream()));
+        return entries.values().stream().flatMap(entry -> entry.drivers().stream());
     }
 
     /**

@@ -110,9 +110,14 @@ final class LockState {
                 || (!waiters.isEmpty() && request != null && request.isBusy() && lastRelease.busy() == Busy.CERTAIN);
     }
 
-    /** Holds back the first request to the store while {@code now} is true, and sends it when {@code now} is false. */
-    void delay(boolean now) {
-        delayed = now;
+    /** As {@link #join}, but no new request is sent to the store before {@link #endDelay}. */
+    boolean joinDelayed(Waiter waiter) {
+        delayed = true;
+        return join(waiter);
+    }
+
+    void endDelay() {
+        delayed = false;
         advance();
     }
 
@@ -421,7 +426,7 @@ final class LockState {
                 }
                 send(next);
             }
-        } else if (!retired && lastRelease.request() == null && leases.isEmpty() && (!delayed || closing)) {
+        } else if (!retired && lastRelease.request() == null && leases.isEmpty()) {
             retired = true;
             effects.add(LockEffects::retired);
         }

@@ -134,29 +134,28 @@ class LockWaitsTest extends LockTransitions {
 
     @Test
     void delayedLock_asksTheStoreOnlyAfterTheDelay_andIsBusyUntilThen() {
-        state.delay(true);
-        Waiter timedOut = join();
+        Waiter timedOut = Waiter.withWait(time.nanoTime());
+        assertThat(state.joinDelayed(timedOut)).isTrue();
         join();
 
         state.timeOut(timedOut);
         assertThat(carriedOut()).containsExactly("LockNotAcquired");
         assertBusy(timedOut);
 
-        state.delay(false);
+        state.endDelay();
         assertThat(carriedOut()).containsExactly("request");
     }
 
     @Test
     void shortWait_behindAnUnansweredRelease_reportsTheSilentStore() {
-        state.delay(true);
         Waiter brief = Waiter.withShortWait(time.nanoTime());
-        assertThat(state.join(brief)).isTrue();
+        assertThat(state.joinDelayed(brief)).isTrue();
 
         state.timeOutAfterAnswer(brief);
         assertThat(carriedOut()).isEmpty();
         state.timeOut(brief);
 
-        assertThat(carriedOut()).containsExactly("LockNotAcquired");
+        assertThat(carriedOut()).containsExactly("LockNotAcquired", "retired");
         assertFailed(brief, LockUnreachableException.class, "last release");
     }
 
@@ -173,11 +172,11 @@ class LockWaitsTest extends LockTransitions {
 
     @Test
     void shutDown_retiresADelayedLock_whichThenTakesNoWaiter() {
-        state.delay(true);
+        assertThat(state.joinDelayed(Waiter.withWait(time.nanoTime()))).isTrue();
 
         state.shutDown();
 
-        assertThat(carriedOut()).containsExactly("retired");
+        assertThat(carriedOut()).containsExactly("LockNotAcquired", "retired");
         assertThat(state.join(Waiter.withoutWait(time.nanoTime()))).isFalse();
     }
 
