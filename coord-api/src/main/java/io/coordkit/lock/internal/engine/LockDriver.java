@@ -2,7 +2,6 @@ package io.coordkit.lock.internal.engine;
 
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Runbook;
-import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.observe.CoordEvent;
@@ -51,16 +50,10 @@ final class LockDriver implements LockEffects {
         this.id = id;
         this.client = client;
         this.entry = entry;
-        FixedLease lease = id.lease();
-        LockOptions options = client.options;
-        if (lease == null || id.isRenewed()) {
-            this.timing = client.timing;
-        } else {
-            options = new LockOptions(lease.atMost(), 0);
-            this.timing = new LockTiming(client.runtime.scheduler(), lease.atMost());
-        }
-        boolean ordered = lease == null && client.backend.keepsOrder();
-        this.state = new LockState(id, options, timing, effects, ordered, this::newCandidacy);
+        LockPolicy policy = LockPolicy.of(
+                id, client.options, client.timing, client.runtime.scheduler(), client.backend.keepsOrder());
+        this.timing = policy.timing();
+        this.state = new LockState(policy, effects, this::newCandidacy);
     }
 
     private Candidacy newCandidacy(LockRequest request) {

@@ -164,18 +164,16 @@ final class LockRequest {
                 + " is shorter than the round trip, or this process was paused. Set a TTL of several round trips");
     }
 
-    /**
-     * Waits for a wake-up from the store, and repeats the request after {@code retryAfter} at the latest.
-     *
-     * @param wanted false if no caller waits for the lock; the request is then withdrawn instead
-     */
-    void await(Duration retryAfter, boolean wanted) {
+    /** Waits for a wake-up from the store, and repeats the request after {@code retryAfter} at the latest. */
+    void await(Duration retryAfter) {
         phase = Phase.WAITING;
-        if (wanted) {
-            schedule(retryAfter, state -> state.woken(this));
-        } else {
-            release();
-        }
+        schedule(retryAfter, state -> state.woken(this));
+    }
+
+    /** Ends a request that no caller needs. Call this method only if no call to the store is under way. */
+    void withdraw() {
+        phase = Phase.WAITING;
+        release();
     }
 
     /**

@@ -15,10 +15,10 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The state machine of one lock in one client. The state consists of the callers that wait for the lock, the
- * {@link LockRequest} that represents them in the store, and the current {@link LockOwnership}. Each method is a
- * transition. It changes only this state. The calls to the store, answers to callers and timers that it makes necessary
- * go into the {@link EffectQueue}.
+ * The state machine of one lock in one client. The state consists of the callers that wait for the lock, and of the
+ * {@link LockRequest}s in the store: the next one, the one that holds the lock, and those that are being released. Each
+ * method is a transition. It changes only this state. The calls to the store, answers to callers and timers that it makes
+ * necessary go into the {@link EffectQueue}.
  *
  * <h2>Transitions</h2>
  *
@@ -41,60 +41,65 @@ final class LockState {
     /** Shortly before a caller's wait ends, the store is asked again if the last request is older than this. */
     static final Duration RECENT = Duration.ofSeconds(1);
 
-    private final LockId id;
-    private final LockOptions options;
+    private enum Phase {
+        OPEN,
+        /** The client closes, so no caller may wait. */
+        CLOSING,
+        RETIRED
+    }
+
+    private final LockPolicy policy;
     private final LockTiming timing;
     private final Function<LockRequest, Candidacy> store;
     private final EffectQueue effects;
     private final WaiterQueue waiters;
 
+    /** The request of the waiters, which the store has not granted yet. */
+    private @Nullable LockRequest next;
+
+    private @Nullable LockOwnership holding;
+
+    /** A request that must end in the store before the next one is sent. */
+    private @Nullable LockRequest releasing;
+
+    /** A release for which the next request does not wait. */
     private final PendingRelease lastRelease;
 
     /** The requests whose leases were delivered, until they have ended in the store. */
     private final List<LockRequest> leases = new ArrayList<>(0);
 
-    private @Nullable LockRequest request;
-    private @Nullable LockOwnership ownership;
+    private Phase phase = Phase.OPEN;
     private boolean delayed;
     private boolean storeAnswers;
-    private boolean closing;
-    private boolean retired;
 
-    /**
-     * @param ordered whether the backend carries out the calls of a client in the order in which they are made
-     * @param store creates the {@link Candidacy} that represents a request in the backend
-     */
-    LockState(
-            LockId id,
-            LockOptions options,
-            LockTiming timing,
-            EffectQueue effects,
-            boolean ordered,
-            Function<LockRequest, Candidacy> store) {
-        this.id = id;
-        this.options = options;
-        this.timing = timing;
+    /** @param store creates the {@link Candidacy} that represents a request in the backend */
+    LockState(LockPolicy policy, EffectQueue effects, Function<LockRequest, Candidacy> store) {
+        this.policy = policy;
+        this.timing = policy.timing();
         this.effects = effects;
-        this.lastRelease = new PendingRelease(ordered);
+        this.lastRelease = new PendingRelease(policy.keepsOrder());
         this.store = store;
-        this.waiters = new WaiterQueue(id.name(), timing, effects);
+        this.waiters = new WaiterQueue(policy.id().name(), timing, effects);
     }
 
     /** Returns the request that got the lock, or null if this client does not hold the lock. */
     @Nullable
     LockRequest owned() {
-        return ownership == null ? null : ownership.request();
+        return holding == null ? null : holding.request();
     }
 
-    /**
-     * Adds a caller that waits for the lock. Returns false if this object is retired, or only ends leases that nobody
-     * here waits behind. The client must then create a new one.
-     */
+    /** Returns the request on which the waiters depend, or null if none was sent for them. */
+    private @Nullable LockRequest awaited() {
+        return next != null ? next : releasing != null || policy.hasLease() ? releasing : owned();
+    }
+
+    /** Adds a caller that waits for the lock. Returns false if the caller needs a new object, as after the retirement. */
     boolean join(Waiter waiter) {
-        if (retired || (id.lease() != null && waiters.isEmpty() && (request != null || !leases.isEmpty()))) {
+        boolean onlyEndsLeases = policy.hasLease() && waiters.isEmpty() && (awaited() != null || !leases.isEmpty());
+        if (phase == Phase.RETIRED || onlyEndsLeases) {
             return false;
         }
-        if (closing) {
+        if (phase == Phase.CLOSING) {
             waiters.refuseClosed(waiter);
         } else if (!waiter.waits() && isBusy()) {
             waiters.refuse(waiter, "busy");
@@ -106,8 +111,8 @@ final class LockState {
     }
 
     private boolean isBusy() {
-        return ownership != null
-                || (!waiters.isEmpty() && request != null && request.isBusy() && lastRelease.busy() == Busy.CERTAIN);
+        return holding != null
+                || (!waiters.isEmpty() && next != null && next.isBusy() && lastRelease.busy() == Busy.CERTAIN);
     }
 
     /** As {@link #join}, but no new request is sent to the store before {@link #endDelay}. */
@@ -126,7 +131,7 @@ final class LockState {
      * answer.
      */
     void timeOut(Waiter waiter) {
-        boolean stillDelayed = request == null && !waiter.waits(); // although the store has had its full time
+        boolean stillDelayed = awaited() == null && !waiter.waits(); // although the store has had its full time
         timeOut(waiter, stillDelayed ? new Outage("the store has not acknowledged the last release", null) : outage());
     }
 
@@ -136,7 +141,7 @@ final class LockState {
     /** Returns null if the store has recently answered this lock's request. */
     @Nullable
     Outage outage() {
-        LockRequest current = request;
+        LockRequest current = awaited();
         String failure = current == null ? null : current.describeFailure();
         return current == null || failure == null
                 ? null
@@ -161,7 +166,8 @@ final class LockState {
      * answer.
      */
     void timeOutAfterAnswer(Waiter waiter) {
-        if (isBusy() || (request != null && request.failures().last() != null)) {
+        LockRequest current = awaited();
+        if (isBusy() || (current != null && current.failures().last() != null)) {
             timeOut(waiter);
         } else {
             waiters.stopWaiting(waiter);
@@ -173,7 +179,7 @@ final class LockState {
      * that the caller learns whether the lock is busy or the store does not answer.
      */
     void refresh() {
-        LockRequest current = request;
+        LockRequest current = next;
         if (current != null && current.isWaiting() && current.sinceSent().compareTo(RECENT) >= 0) {
             send(current);
         }
@@ -216,7 +222,7 @@ final class LockState {
     void answered(LockRequest asked, @Nullable Answer answer, @Nullable Throwable error) {
         if (answer instanceof Answer.Granted granted) {
             if (asked.accept(granted)) {
-                deliver(asked, false);
+                granted(asked);
             } else {
                 requestFailed(asked, asked.tooLate(granted));
             }
@@ -237,7 +243,7 @@ final class LockState {
         if (repeat && !waiters.isEmpty()) {
             send(asked);
         } else {
-            asked.await(retryAfter, !waiters.isEmpty());
+            await(asked, retryAfter);
         }
     }
 
@@ -245,31 +251,45 @@ final class LockState {
         failed.callFailed("request", error);
         waiters.callFailed(
                 String.valueOf(failed.failures().describe()), failed.failures().last());
-        failed.await(timing.retryAfter(failed.failures().count()), !waiters.isEmpty());
+        await(failed, timing.retryAfter(failed.failures().count()));
     }
 
-    private void deliver(LockRequest held, boolean handedOver) {
-        if (ownership != null && !loseIfExpired()) { // only a lease has a next request while it is held
+    private void await(LockRequest asked, Duration retryAfter) {
+        if (waiters.isEmpty()) {
+            withdrawNext(asked);
+        } else {
+            asked.await(retryAfter);
+        }
+    }
+
+    private void withdrawNext(LockRequest unwanted) {
+        next = null;
+        releasing = unwanted;
+        unwanted.withdraw();
+    }
+
+    private void granted(LockRequest held) {
+        if (holding != null && !loseIfExpired()) { // only a lease has a next request while it is held
             lose("the store has granted it to the next caller");
         }
         // A lease that may have begun before the call would be too short.
-        Waiter next = id.isRenewed() || waiters.hasWaitedFor(held) ? waiters.poll() : null;
-        if (next == null) {
-            held.release();
-            return;
+        if (waiters.isEmpty() || !(policy.id().isRenewed() || waiters.hasWaitedFor(held))) {
+            withdrawNext(held);
+        } else {
+            next = null;
+            deliver(held, false);
         }
-        held.deliverTo(next);
-        FixedLease lease = id.lease();
-        if (lease != null && id.isRenewed()) {
-            held.endAfter(lease.atMost());
-        } else if (lease != null) {
-            held.endAtDeadline();
-        }
+    }
+
+    private void deliver(LockRequest held, boolean handedOver) {
+        Waiter first = waiters.removeFirst();
+        held.deliverTo(first);
+        policy.beginLease(held);
         LockOwnership given = new LockOwnership(held, timing.now());
-        ownership = given;
-        effects.add(to -> to.acquired(next, given, handedOver));
+        holding = given;
+        effects.add(to -> to.acquired(first, given, handedOver));
         waiters.refuseThoseWithoutWait();
-        if (lease != null) {
+        if (policy.hasLease()) {
             leases.add(held);
             requestAgain(true);
         }
@@ -286,19 +306,22 @@ final class LockState {
      * Handles the closing of a hold. If it was the last one, the lock is handed over to the next caller or released.
      */
     void close(LockOwnership closed, LockHold hold) {
-        if (!closed.leave(hold) || ownership != closed) {
+        if (!closed.leave(hold) || holding != closed) {
             return;
         }
-        ownership = null;
-        effects.add(to -> to.observe(new LockReleased(id.name(), closed.token(), timing.since(closed.since()))));
+        holding = null;
+        effects.add(
+                to -> to.observe(new LockReleased(policy.id().name(), closed.token(), timing.since(closed.since()))));
         LockRequest held = closed.request();
-        if (!waiters.isEmpty() && held.handOver(options.handOvers())) {
+        if (!waiters.isEmpty() && held.handOver(policy.handOvers())) {
             closed.handedOver();
             deliver(held, true);
         } else {
             held.release();
             if (lastRelease.begin(held)) {
                 requestAgain(held.failures().last() == null);
+            } else if (!policy.hasLease()) {
+                releasing = held;
             }
         }
     }
@@ -328,17 +351,12 @@ final class LockState {
 
     /** Marks the lock as lost if its deadline has passed. Returns whether it has passed. */
     boolean loseIfExpired() {
-        if (ownership == null || !ownership.request().remaining().isZero()) {
+        LockRequest held = owned();
+        if (held == null || !held.remaining().isZero()) {
             return false;
         }
-        LockRequest held = ownership.request();
-        lose(id.isRenewed() && !held.expiry().endsAtLimit() ? notRenewed(held.failures()) : "its lease is over");
+        lose(policy.whyExpired(held));
         return true;
-    }
-
-    private String notRenewed(StoreFailures failures) {
-        return "no renewal succeeded within the TTL of " + LogText.duration(options.ttl())
-                + (failures.last() == null ? "" : "; " + failures.describe());
     }
 
     /** Returns whether this request has the lock, and its deadline has not passed. */
@@ -348,17 +366,14 @@ final class LockState {
 
     /** Ends the ownership of the lock, and tells its holder. */
     void lose(String reason) {
-        if (id.lease() == null) { // after a lease, this is already the request of the next caller
-            request = null;
-        }
         endOwnership(reason);
         advance();
     }
 
     private void endOwnership(String reason) {
-        LockOwnership lost = ownership;
+        LockOwnership lost = holding;
         if (lost != null) {
-            ownership = null;
+            holding = null;
             lost.request().lost();
             List<Runnable> listeners = lost.lose(reason);
             effects.add(to -> to.lost(lost, listeners, reason));
@@ -369,13 +384,13 @@ final class LockState {
     void releaseAnswered(LockRequest released, @Nullable Throwable error) {
         if (!released.endRelease(error) && error != null) {
             waiters.callFailed("the store has not acknowledged the last release: " + LogText.brief(error), error);
-        } else if (request == released) {
+        } else if (releasing == released) {
+            releasing = null;
             requestAgain(error == null);
         } else if (leases.remove(released)) {
             advance();
         } else if (lastRelease.request() == released) {
             lastRelease.acknowledged();
-            LockRequest next = request;
             if (next != null && next.isBusy() && lastRelease.busy() == Busy.OUTDATED && !waiters.isEmpty()) {
                 send(next);
             } else {
@@ -386,11 +401,10 @@ final class LockState {
 
     /** Returns the requests that are being released, or that will be released when the store has answered them. */
     List<LockRequest> releases() {
-        LockRequest current = request;
-        boolean ends = current != null && (current.isReleasing() || (current.isRequesting() && waiters.isEmpty()));
-        Stream<LockRequest> earlier = Stream.concat(
-                Stream.ofNullable(lastRelease.request()), leases.stream().filter(LockRequest::isReleasing));
-        return Stream.concat(earlier, Stream.ofNullable(ends ? current : null)).toList();
+        LockRequest unwanted = next != null && next.isRequesting() && waiters.isEmpty() ? next : null;
+        Stream<LockRequest> begun = Stream.concat(Stream.of(lastRelease.request(), releasing), leases.stream())
+                .filter(request -> request != null && request.isReleasing());
+        return Stream.concat(begun, Stream.ofNullable(unwanted)).toList();
     }
 
     /**
@@ -400,7 +414,6 @@ final class LockState {
      *     request, the lock then counts as busy, not as unreachable
      */
     private void requestAgain(boolean answering) {
-        request = null;
         storeAnswers = answering && !waiters.isEmpty(); // also for a request that is delayed
         advance();
     }
@@ -411,36 +424,45 @@ final class LockState {
     }
 
     private void advance() {
-        LockRequest current = request;
-        if (current != null) {
-            if (current.isWaiting() && waiters.isEmpty()) {
-                current.release();
+        if (next != null) {
+            if (next.isWaiting() && waiters.isEmpty()) {
+                withdrawNext(next);
             }
-        } else if (!waiters.isEmpty()) {
+        } else if (awaited() == null && !waiters.isEmpty()) {
             if (!delayed) {
-                LockRequest next = new LockRequest(timing, effects, store, id.firstHandOver());
-                request = next;
-                if (storeAnswers) {
-                    next.failures().clear();
-                    storeAnswers = false;
-                }
-                send(next);
+                sendNext();
             }
-        } else if (!retired && lastRelease.request() == null && leases.isEmpty()) {
-            retired = true;
+        } else if (awaited() == null && phase != Phase.RETIRED && lastRelease.request() == null && leases.isEmpty()) {
+            phase = Phase.RETIRED;
             effects.add(LockEffects::retired);
         }
+    }
+
+    private void sendNext() {
+        LockRequest request =
+                new LockRequest(timing, effects, store, policy.id().firstHandOver());
+        next = request;
+        if (storeAnswers) {
+            request.failures().clear();
+            storeAnswers = false;
+        }
+        send(request);
     }
 
     /** Ends all waits with an error, because the client closes. Later callers get the same error. */
     void endWaits() {
         waiters.close();
-        closing = true;
+        if (phase == Phase.OPEN) {
+            phase = Phase.CLOSING;
+        }
     }
 
     /** Ends all waits, tells the holder that the lock is lost, and releases the lock, because the client closes. */
     void shutDown() {
         endWaits();
+        if (holding != null && !policy.hasLease()) {
+            releasing = holding.request(); // the client waits for this release, which follows the onLost actions
+        }
         endOwnership(CLIENT_CLOSED);
         advance();
     }

@@ -50,11 +50,10 @@ final class WaiterQueue {
         return first != null && request.wasSentSince(first.startedAt());
     }
 
-    /** Removes and returns the first waiter, or returns null if there is none. */
-    @Nullable
-    Waiter poll() {
-        Waiter first = waiters.poll();
-        withoutWait -= first == null || first.waits() ? 0 : 1;
+    /** Removes and returns the first waiter. The queue must not be empty. */
+    Waiter removeFirst() {
+        Waiter first = waiters.removeFirst();
+        withoutWait -= first.waits() ? 0 : 1;
         return first;
     }
 

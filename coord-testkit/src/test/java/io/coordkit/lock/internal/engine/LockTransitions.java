@@ -28,8 +28,8 @@ abstract class LockTransitions {
     }
 
     final LockState lock(LockId id, boolean keepsOrder) {
-        return new LockState(
-                id, OPTIONS, new LockTiming(time, OPTIONS.ttl()), effects, keepsOrder, request -> new NoCandidacy());
+        LockPolicy policy = LockPolicy.of(id, OPTIONS, new LockTiming(time, OPTIONS.ttl()), time, keepsOrder);
+        return new LockState(policy, effects, request -> new NoCandidacy());
     }
 
     final Waiter join() {
