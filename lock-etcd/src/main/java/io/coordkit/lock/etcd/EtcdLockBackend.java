@@ -123,13 +123,13 @@ final class EtcdLockBackend implements LockBackend {
 
     @Override
     public Candidacy stand(String name, Duration ttl, Runnable wake) {
-        return request(name, ttl, wake, session -> new EtcdQueueEntry(transactions, session, name));
+        return request(name, ttl, wake, session -> new MutexProtocol(transactions, session, name));
     }
 
     @Override
     public Optional<ReadWriteBackend> readWrite() {
         return Optional.of((name, access, ttl, wake) ->
-                request(name, ttl, wake, session -> new EtcdReadWriteEntry(transactions, session, name, access)));
+                request(name, ttl, wake, session -> new ReadWriteProtocol(transactions, session, name, access)));
     }
 
     @Override
@@ -138,8 +138,8 @@ final class EtcdLockBackend implements LockBackend {
     }
 
     private EtcdRequest request(
-            String name, Duration ttl, Runnable wake, Function<EtcdSession, EtcdQueueEntry> newEntry) {
-        return new EtcdRequest(this, name, ttl, client.getWatchClient(), wake, newEntry);
+            String name, Duration ttl, Runnable wake, Function<EtcdSession, QueueProtocol> protocol) {
+        return new EtcdRequest(this, name, ttl, client.getWatchClient(), wake, protocol);
     }
 
     long now() {

@@ -3,8 +3,8 @@ package io.coordkit.lock.etcd;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.etcd.internal.EtcdFailures;
 import io.coordkit.internal.logging.LogText;
-import io.coordkit.lock.etcd.EtcdQueueEntry.Position;
-import io.coordkit.lock.etcd.EtcdQueueEntry.Predecessor;
+import io.coordkit.lock.etcd.QueueProtocol.Position;
+import io.coordkit.lock.etcd.QueueProtocol.Predecessor;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.Renewal;
@@ -30,7 +30,7 @@ final class EtcdRequest implements Candidacy {
     private final Duration ttl;
     private final Runnable wake;
     private final EtcdWatch watch;
-    private final Function<EtcdSession, EtcdQueueEntry> newEntry;
+    private final Function<EtcdSession, QueueProtocol> protocol;
     private final AtomicReference<@Nullable EtcdQueueEntry> entry = new AtomicReference<>();
     private volatile boolean behindOthers;
     /** When the last call began that found a key ahead, by the backend's ticker. */
@@ -38,27 +38,25 @@ final class EtcdRequest implements Candidacy {
     /** The end of the last lease that etcd has acknowledged, by the backend's ticker. */
     private volatile long keptUntil;
 
-    /** @param newEntry creates the queue entry that belongs to a session's lease */
+    /** @param protocol creates the protocol of a new entry that belongs to a session's lease */
     EtcdRequest(
             EtcdLockBackend backend,
             String name,
             Duration ttl,
             Watch watches,
             Runnable wake,
-            Function<EtcdSession, EtcdQueueEntry> newEntry) {
+            Function<EtcdSession, QueueProtocol> protocol) {
         this.backend = backend;
         this.name = name;
         this.ttl = ttl;
         this.wake = wake;
         this.watch = new EtcdWatch(watches, this::keyAheadIsGone);
-        this.newEntry = newEntry;
+        this.protocol = protocol;
         this.keptUntil = backend.now();
     }
 
     private void keyAheadIsGone() {
-        Optional.ofNullable(entry.get())
-                .flatMap(EtcdQueueEntry::relay)
-                .ifPresentOrElse(EtcdRelay::wakeUnlessBatonArrives, wake);
+        Optional.ofNullable(entry.get()).ifPresentOrElse(own -> own.queue().keyAheadIsGone(wake), wake);
     }
 
     Duration ttl() {
@@ -90,18 +88,18 @@ final class EtcdRequest implements Candidacy {
         }
         EtcdQueueEntry current = last;
         if (current == null || current.session().isGone()) {
-            Optional.ofNullable(last).flatMap(EtcdQueueEntry::relay).ifPresent(EtcdRelay::stopListening);
-            current = newEntry.apply(backend.sessionFor(this));
+            Optional.ofNullable(last).ifPresent(gone -> gone.queue().endWaiting());
+            current = new EtcdQueueEntry(protocol.apply(backend.sessionFor(this)));
             entry.set(current);
         }
         EtcdQueueEntry own = current;
         EtcdSession session = own.session();
-        own.relay().ifPresent(EtcdRelay::requestBegins);
-        // A baton may have been on its way for long. It proves only as much as an answer to the last call would.
-        boolean hasBaton = calledAt - waitedAt < pollInterval().toNanos()
-                && own.relay().map(EtcdRelay::acceptBaton).orElse(false);
-        long askedAt = hasBaton ? waitedAt : calledAt;
-        CompletableFuture<Position> position = hasBaton
+        // A message that this entry holds the lock may have been delayed. So the lock's validity then counts from the
+        // last call that found it busy, and that call must be recent.
+        boolean holds = own.queue()
+                .holdsWithoutQuery(calledAt - waitedAt < pollInterval().toNanos());
+        long askedAt = holds ? waitedAt : calledAt;
+        CompletableFuture<Position> position = holds
                 ? CompletableFuture.completedFuture(new Position(own.revision(), Optional.empty(), own.revision()))
                 : own.request();
         CompletableFuture<Void> alive = session.refresh().exceptionally(failure -> null);
@@ -118,8 +116,9 @@ final class EtcdRequest implements Candidacy {
     }
 
     /**
-     * After a failed {@link #keepFor}, only a further move settles when the key ends. It never ends earlier than etcd
-     * has acknowledged. If the key is gone, a new entry joins the queue.
+     * After a failed {@link #keepFor}, the key may belong to either lease, so its end is unknown. This method moves it
+     * to a new lease, which lasts one TTL, or as long as etcd has acknowledged if that is longer. If the key is gone, a
+     * new entry joins the queue.
      */
     private CompletableFuture<Answer> askAfterLease(EtcdQueueEntry last, long calledAt, int leasesLeft) {
         Duration time = Duration.ofNanos(Math.max(ttl.toNanos(), keptUntil - calledAt));
@@ -146,7 +145,7 @@ final class EtcdRequest implements Candidacy {
             // A key with a lease of its own can be from a session that this client has forgotten.
             behindOthers = ahead.lease() == EtcdLayout.leaseOf(ahead.key()) && !backend.owns(ahead.lease());
             waitedAt = calledAt;
-            own.listenForBaton(wake);
+            own.queue().beginWaiting(session.lease().join(), own.revision(), wake);
             watch.follow(ahead.key(), position.readAt(), () -> own.stillExists(ahead));
             return new Answer.Pending(pollInterval()); // the next request also keeps the lease alive
         }
@@ -154,11 +153,11 @@ final class EtcdRequest implements Candidacy {
         if (validFor.isNegative() || validFor.isZero()) {
             throw new BackendUnreachableException("etcd did not confirm the lease within the TTL", null);
         }
-        if (own.relay().isPresent()) {
-            own.relay().get().stopListening();
-            watch.stopAfter(EtcdRelay.BATON_DELAY); // the caller comes first
-        } else {
+        Duration later = own.queue().endWaiting();
+        if (later.isZero()) {
             watch.stop();
+        } else {
+            watch.stopAfter(later);
         }
         return new Answer.Granted(position.grant(), validFor);
     }

@@ -1,7 +1,7 @@
 package io.coordkit.lock.etcd;
 
 import io.coordkit.etcd.internal.EtcdFailures;
-import io.coordkit.lock.etcd.EtcdQueueEntry.Predecessor;
+import io.coordkit.lock.etcd.QueueProtocol.Predecessor;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.KeyValue;

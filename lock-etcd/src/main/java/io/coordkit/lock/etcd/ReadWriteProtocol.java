@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The entry of a lock request in the queue of a read-write lock: a key in etcd. A writer waits for the key that was
+ * The queue of a read-write lock. A writer waits for the key that was
  * created just before its own. A reader waits for the newest writer's key that was created before its own. When that
  * key is deleted, the entry asks etcd whether it must wait for another one.
  *
@@ -28,10 +28,11 @@ import java.util.concurrent.CompletableFuture;
  * is deleted only if {@code entered} has not changed. If the process of the last entry dies, both keys stay until the
  * lock is used again.
  */
-final class EtcdReadWriteEntry extends EtcdQueueEntry {
+final class ReadWriteProtocol extends QueueProtocol {
     private final Access access;
 
-    EtcdReadWriteEntry(EtcdTransactions etcd, EtcdSession session, String name, Access access) {
+    /** Numbers are not used again, because the grant key can still name an entry that has left. */
+    ReadWriteProtocol(EtcdTransactions etcd, EtcdSession session, String name, Access access) {
         super(etcd, session, name, session.numbers().unused());
         this.access = access;
     }
@@ -51,20 +52,21 @@ final class EtcdReadWriteEntry extends EtcdQueueEntry {
     }
 
     @Override
-    CompletableFuture<Position> entered(long lease, TxnResponse reply) {
-        return position(lease, reply);
+    CompletableFuture<Optional<Position>> entered(long lease, long revision, TxnResponse reply) {
+        return position(lease, revision, reply);
     }
 
     @Override
-    CompletableFuture<Position> query(long lease) {
-        return session()
-                .calls()
-                .call("lock query", () -> etcd.readShared(keys(lease), revision()))
+    CompletableFuture<Optional<Position>> query(long lease, long revision) {
+        return session.calls()
+                .call("lock query", () -> etcd.readShared(keys(lease), revision))
                 .thenCompose(reply -> {
                     // After a deletion, a late put may have created the key again, at the end of the queue.
                     boolean queued = reply.getGetResponses().get(0).getKvs().stream()
-                            .anyMatch(own -> own.getCreateRevision() == revision());
-                    return queued ? position(lease, reply) : enterAgain(lease);
+                            .anyMatch(own -> own.getCreateRevision() == revision);
+                    return queued
+                            ? position(lease, revision, reply)
+                            : CompletableFuture.completedFuture(Optional.empty());
                 });
     }
 
@@ -73,7 +75,7 @@ final class EtcdReadWriteEntry extends EtcdQueueEntry {
      *
      * @param reply the entry's own key, the newest two keys that can block it, and the grant key
      */
-    private CompletableFuture<Position> position(long lease, TxnResponse reply) {
+    private CompletableFuture<Optional<Position>> position(long lease, long revision, TxnResponse reply) {
         List<GetResponse> found = reply.getGetResponses();
         long readAt = reply.getHeader().getRevision();
         Shared keys = keys(lease);
@@ -82,41 +84,42 @@ final class EtcdReadWriteEntry extends EtcdQueueEntry {
                 .findFirst()
                 .map(Predecessor::of);
         if (before.isPresent()) {
-            return CompletableFuture.completedFuture(new Position(0, before, readAt));
+            return CompletableFuture.completedFuture(Optional.of(new Position(0, before, readAt)));
         }
         Optional<KeyValue> grant = found.get(2).getKvs().stream().findFirst();
         boolean has = grant.isPresent()
                 && (access == Access.READ || grant.get().getValue().equals(keys.own()));
         return has
-                ? CompletableFuture.completedFuture(
-                        new Position(grant.get().getModRevision(), Optional.empty(), readAt))
-                : takeGrant(lease, keys, grant.map(KeyValue::getModRevision).orElse(0L));
+                ? CompletableFuture.completedFuture(holds(grant.get(), readAt))
+                : takeGrant(
+                        lease,
+                        revision,
+                        keys,
+                        grant.map(KeyValue::getModRevision).orElse(0L));
     }
 
-    private CompletableFuture<Position> takeGrant(long lease, Shared keys, long lastGrant) {
-        return session()
-                .calls()
-                .call("lock grant", () -> etcd.takeGrant(keys, revision(), lastGrant))
+    private CompletableFuture<Optional<Position>> takeGrant(long lease, long revision, Shared keys, long lastGrant) {
+        return session.calls()
+                .call("lock grant", () -> etcd.takeGrant(keys, revision, lastGrant))
                 .thenCompose(reply -> {
                     List<KeyValue> grant = reply.getGetResponses().get(0).getKvs();
                     return reply.isSucceeded()
-                            ? CompletableFuture.completedFuture(new Position(
-                                    grant.get(0).getModRevision(),
-                                    Optional.empty(),
-                                    reply.getHeader().getRevision()))
-                            : query(lease); // key deleted, or grant taken by another reader or an earlier attempt
+                            ? CompletableFuture.completedFuture(
+                                    holds(grant.get(0), reply.getHeader().getRevision()))
+                            : query(
+                                    lease,
+                                    revision); // key deleted, or grant taken by another reader or an earlier attempt
                 });
     }
 
-    /** Does nothing, because the grant key can still name this entry. */
-    @Override
-    void releaseNumber() {}
+    private static Optional<Position> holds(KeyValue grant, long readAt) {
+        return Optional.of(new Position(grant.getModRevision(), Optional.empty(), readAt));
+    }
 
     @Override
-    CompletableFuture<?> delete(long lease, boolean withTombstone) {
+    CompletableFuture<?> delete(long lease, long revision, boolean withTombstone) {
         Shared keys = keys(lease);
-        return session()
-                .calls()
+        return session.calls()
                 .call("release", () -> etcd.leaveShared(keys, lease, withTombstone))
                 .thenCompose(reply -> {
                     List<GetResponse> found = reply.getGetResponses();
@@ -124,8 +127,7 @@ final class EtcdReadWriteEntry extends EtcdQueueEntry {
                     Optional<KeyValue> lastEntry =
                             found.get(1).getKvs().stream().findFirst();
                     return empty && lastEntry.isPresent()
-                            ? session()
-                                    .calls()
+                            ? session.calls()
                                     .call(
                                             "clean-up",
                                             () -> etcd.deleteGrant(
