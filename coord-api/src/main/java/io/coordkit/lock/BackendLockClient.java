@@ -11,9 +11,9 @@ final class BackendLockClient implements LockClient {
     private final LockBackend backend;
     private final LockEngine engine;
 
-    BackendLockClient(LockBackend backend, LockOptions options, LockRuntime runtime) {
+    BackendLockClient(LockBackend backend, LockOptions options, int leasedRequests, LockRuntime runtime) {
         this.backend = backend;
-        this.engine = new LockEngine(backend, options, runtime, LockException::detail);
+        this.engine = new LockEngine(backend, options, leasedRequests, runtime, LockException::detail);
     }
 
     @Override

@@ -40,7 +40,7 @@ public final class Locks {
      * Opens a client for a lock store.
      *
      * @param uri the address of the store, or {@code app:} and the name of a client object in the settings
-     * @param settings {@code ttl}, {@code hand-overs}, {@code fair}, {@code require}, {@code lazy}, and the settings of
+     * @param settings {@code ttl}, {@code hand-overs}, {@code leased-requests}, {@code fair}, {@code require}, {@code lazy}, and the settings of
      *     the backend. If {@code lazy} is true and the store does not answer, the client is opened nevertheless. A
      *     setting that the backend does not have is ignored, with a warning
      * @throws ConfigurationException if the URI or a setting is malformed, no module supports the scheme, or the
@@ -79,6 +79,7 @@ public final class Locks {
                 : byUri(uri, settings);
         LockOptions options = new LockOptions(
                 LockSetting.TTL.get(settings), LockSetting.HAND_OVERS.get(settings), LockSetting.FAIR.get(settings));
+        int leasedRequests = LockSetting.LEASED_REQUESTS.get(settings);
         Set<LockGuarantee> required = Set.copyOf(settings.choices(LockSetting.REQUIRE.name(), LockGuarantee.class));
         Supplier<LockBackend> checked = () -> {
             LockBackend opened = checked(VersionConflict.explaining(store), options, required, settings);
@@ -98,7 +99,7 @@ public final class Locks {
                     client.flatMap(BackendNames::ofClient).orElseGet(() -> BackendNames.ofAddress(uri)), checked);
         }
 
-        return new BackendLockClient(backend, options, LockRuntime.standard(observer));
+        return new BackendLockClient(backend, options, leasedRequests, LockRuntime.standard(observer));
     }
 
     private static Supplier<LockBackend> byUri(String uri, Settings settings) {
@@ -153,6 +154,6 @@ public final class Locks {
             backend.close();
             throw e;
         }
-        return new BackendLockClient(backend, options, runtime);
+        return new BackendLockClient(backend, options, LockSetting.LEASED_REQUESTS.byDefault(), runtime);
     }
 }

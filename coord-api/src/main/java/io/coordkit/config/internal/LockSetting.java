@@ -17,6 +17,10 @@ public final class LockSetting {
             .byDefault(64)
             .help("How many times in a row the threads of one process may hand a lock over without releasing it"
                     + " in the store. More is faster, but other processes wait longer.");
+    public static final Setting<Integer> LEASED_REQUESTS = TABLE.number("leased-requests", 1, 256)
+            .byDefault(8)
+            .help("How many of a process's waiters with a lease may be in the store's queue of one mutex. More gives"
+                    + " them more turns, and other processes wait longer.");
     public static final Setting<Boolean> FAIR = TABLE.flag("fair", false)
             .help("etcd, ZooKeeper and memory: whether locks are fair, so that all waiters acquire them in FIFO"
                     + " order. `true` turns off `hand-overs`.");

@@ -13,20 +13,24 @@ import org.jspecify.annotations.Nullable;
 /**
  * Decides when the waiters of one lock in one client may send their own requests to the store.
  *
- * <p>On etcd and ZooKeeper, each call reads the lock's whole queue, so thousands of waiters would keep the store from
- * renewing any lock. Therefore at most {@link #MAX_WAITING} of them are admitted to the store. The others are held back,
- * and follow in the order of their calls. Calls that time out are repeated, which would keep the store overloaded. So a
- * waiter that needs the lock alone is also held back while {@link #MAX_UNANSWERED} requests have no answer.
+ * <p>Only a limited number of them are admitted to the store. The others are held back, and follow in the order of their
+ * calls. The limit has two reasons. Each request in the store's queue delays the callers of other clients. And on etcd and
+ * ZooKeeper, each call reads the whole queue, so thousands of waiters would keep the store from renewing any lock.
+ *
+ * <p>Calls that time out are repeated, which would keep the store overloaded. So a waiter that needs the lock alone is
+ * also held back while {@link #MAX_UNANSWERED} requests have no answer.
  *
  * <p>The {@link LockEntry} synchronizes all access.
  */
 final class Admission {
     /** More than the 200 threads of a usual web server, so that only a burst changes the order between clients. */
-    private static final int MAX_WAITING = 256;
+    private static final int MAX_IN_ORDER = 256;
 
     /** Costs no throughput, because these waiters get the lock one after the other. Readers do not. */
     private static final int MAX_UNANSWERED = 16;
 
+    private final int places;
+    private final int placesWhileHeld;
     private final Set<LockDriver> admitted = new LinkedHashSet<>();
     private final Set<LockDriver> unanswered = new HashSet<>();
     private final Map<LockDriver, Turn> heldBack = new LinkedHashMap<>();
@@ -34,10 +38,32 @@ final class Admission {
     /** @param begins must be completed when the driver is admitted, so that it sends its request */
     record Turn(LockDriver lock, CompletableFuture<Void> begins) {}
 
-    /** Admits the driver and returns null, or holds it back and returns its turn. */
+    private Admission(int places, int placesWhileHeld) {
+        this.places = places;
+        this.placesWhileHeld = placesWhileHeld;
+    }
+
+    /** For a fair lock or a read-write lock, whose waiters are promised their order. */
+    static Admission inOrder() {
+        return new Admission(MAX_IN_ORDER, MAX_IN_ORDER);
+    }
+
+    /**
+     * For the waiters with a lease of a mutex that is not fair. While their own client holds the mutex, one request is
+     * enough to get it next. The others enter at the release, behind the clients that have come during the hold.
+     */
+    static Admission ofLeases(int places) {
+        return new Admission(places, 1);
+    }
+
+    /**
+     * Admits the driver and returns null, or holds it back and returns its turn.
+     *
+     * @param isHeld whether this client holds the mutex
+     */
     @Nullable
-    Turn admit(LockDriver lock) {
-        if (heldBack.isEmpty() && tryToAdmit(lock)) {
+    Turn admit(LockDriver lock, boolean isHeld) {
+        if (heldBack.isEmpty() && tryToAdmit(lock, isHeld)) {
             return null;
         }
         Turn turn = new Turn(lock, new CompletableFuture<>());
@@ -47,14 +73,14 @@ final class Admission {
 
     /** Admits the driver that was held back first. Returns null if there is none, or if there is no room for it. */
     @Nullable
-    Turn admitNext() {
+    Turn admitNext(boolean isHeld) {
         LockDriver first =
                 heldBack.isEmpty() ? null : heldBack.keySet().iterator().next();
-        return first == null || !tryToAdmit(first) ? null : Objects.requireNonNull(heldBack.remove(first));
+        return first == null || !tryToAdmit(first, isHeld) ? null : Objects.requireNonNull(heldBack.remove(first));
     }
 
-    private boolean tryToAdmit(LockDriver lock) {
-        boolean hasRoom = admitted.size() < MAX_WAITING
+    private boolean tryToAdmit(LockDriver lock, boolean isHeld) {
+        boolean hasRoom = admitted.size() < (isHeld ? placesWhileHeld : places)
                 && (lock.id().kind() == LockId.Kind.READ || unanswered.size() < MAX_UNANSWERED);
         if (hasRoom) {
             admitted.add(lock);
@@ -73,6 +99,14 @@ final class Admission {
         admitted.remove(lock);
         unanswered.remove(lock);
         heldBack.remove(lock);
+    }
+
+    /**
+     * Returns whether this waiter has a rival. A reader may only be behind readers that the store has not answered yet,
+     * and then nothing says that the lock is busy.
+     */
+    boolean hasRival(LockDriver lock) {
+        return lock.id().kind() != LockId.Kind.READ || admitted.size() > unanswered.size();
     }
 
     Collection<LockDriver> heldBack() {

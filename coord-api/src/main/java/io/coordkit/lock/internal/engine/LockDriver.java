@@ -206,6 +206,7 @@ final class LockDriver implements LockEffects {
 
     @Override
     public void release(LockRequest request) {
+        entry.releases(request);
         var unused = callStore(request.candidacy()::abandon)
                 .whenComplete((done, error) -> update(now -> now.releaseAnswered(request, error)));
     }
@@ -230,13 +231,16 @@ final class LockDriver implements LockEffects {
     @Override
     public void acquired(Waiter waiter, LockOwnership ownership, boolean handedOver) {
         try {
+            if (!handedOver) {
+                entry.granted(this, ownership);
+            }
             Duration waited = client.timing.since(waiter.startedAt());
             observe(new LockAcquired(id.name(), ownership.token(), waited, handedOver));
         } finally {
             waiter.acquired(new LockHold(this, ownership));
         }
         if (!handedOver) {
-            entry.granted(this);
+            entry.delivered();
         }
     }
 

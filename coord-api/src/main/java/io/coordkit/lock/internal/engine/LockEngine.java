@@ -44,6 +44,7 @@ public final class LockEngine {
 
     final LockBackend backend;
     final LockOptions options;
+    final int leasedRequests;
     final LockRuntime runtime;
     final Function<LockException, String> detail;
     final CoordObserver observer;
@@ -59,11 +60,19 @@ public final class LockEngine {
     private final AtomicBoolean warnedAtClose = new AtomicBoolean();
     private volatile boolean closed;
 
-    /** The function {@code detail} returns the message of an exception without the lock's name. */
+    /**
+     * @param leasedRequests how many waiters with a lease may have a request in the store, for each mutex
+     * @param detail returns the message of an exception without the lock's name
+     */
     public LockEngine(
-            LockBackend backend, LockOptions options, LockRuntime runtime, Function<LockException, String> detail) {
+            LockBackend backend,
+            LockOptions options,
+            int leasedRequests,
+            LockRuntime runtime,
+            Function<LockException, String> detail) {
         this.backend = backend;
         this.options = options;
+        this.leasedRequests = leasedRequests;
         this.runtime = runtime;
         this.detail = detail;
         this.observer = runtime.observer().forBackend(backend.name());

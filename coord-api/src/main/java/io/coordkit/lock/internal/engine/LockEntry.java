@@ -13,9 +13,9 @@ import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All {@link LockDriver}s of one lock name in one client. If the client is fair, or the lock is a read-write lock, each
- * caller has its own driver, and so its own position in the store's queue; {@link Admission} limits these. Otherwise the
- * callers that wait for a mutex with the same lease share one driver, beside that of the callers without a lease.
+ * All {@link LockDriver}s of one lock name in one client. The callers of a mutex without a lease share one driver, unless
+ * the client is fair. Each other caller has its own driver, and so its own position in the store's queue.
+ * {@link Admission} limits how many of these wait there. A call without a wait is never held back.
  *
  * <p>A waiter that is held back has no request that could show whether the store answers. So this class asks the oldest
  * admitted driver on its behalf. Thread-safe. No driver is called under the monitor.
@@ -27,23 +27,34 @@ final class LockEntry {
     private final LockId.Lock key;
 
     // All guarded by this.
-    private final Admission admission = new Admission();
+    private final Admission admission;
     /** The drivers that are neither held back nor retired. */
     private final Set<LockDriver> active = new HashSet<>();
 
-    private final Map<LockId, LockDriver> shared = new HashMap<>();
+    /** The waiters that are held back, and only need to know whether the lock is busy. */
+    private final Map<LockDriver, Waiter> impatient = new HashMap<>();
+
+    private @Nullable LockDriver shared;
+    /** Who has got the mutex from the store last, until its release. */
+    private @Nullable Holder holder;
+
     private boolean admitting;
     private boolean retired;
+
+    private record Holder(LockDriver lock, LockOwnership ownership) {}
 
     LockEntry(LockEngine client, LockId.Lock key) {
         this.client = client;
         this.key = key;
+        this.admission = client.options.fair() || key.readWrite()
+                ? Admission.inOrder()
+                : Admission.ofLeases(client.leasedRequests);
     }
 
     /** Adds a waiter, and returns its driver. Returns null if the caller must try again with the current entry. */
     @Nullable
     LockDriver enqueue(LockId id, Waiter waiter) {
-        boolean shares = !client.options.fair() && !id.isReadWrite() && (id.lease() == null || waiter.waits());
+        boolean shares = !client.options.fair() && !id.isReadWrite() && id.lease() == null;
         LockDriver lock;
         Turn turn;
         List<LockDriver> others;
@@ -51,9 +62,10 @@ final class LockEntry {
             if (retired) {
                 return null;
             }
-            lock = shares ? shared.computeIfAbsent(id, this::newDriver) : newDriver(id);
-            turn = shares || !waiter.waits() ? null : admission.admit(lock);
-            others = waiter.mayTakeFirstAnswer() ? activeExcept(id.isSeparate() ? null : lock) : List.of();
+            lock = shares && shared != null ? shared : new LockDriver(id, client, this);
+            shared = shares ? lock : shared;
+            turn = shares || !waiter.waits() ? null : admission.admit(lock, holder != null);
+            others = waiter.mayTakeFirstAnswer() ? activeExcept(lock) : List.of();
             if (turn == null) {
                 active.add(lock);
             }
@@ -64,16 +76,12 @@ final class LockEntry {
             return lock;
         }
         synchronized (this) {
-            shared.remove(id, lock);
+            shared = shared == lock ? null : shared; // it has just retired
         }
         return null;
     }
 
-    private LockDriver newDriver(LockId id) {
-        return new LockDriver(id, client, this);
-    }
-
-    private List<LockDriver> activeExcept(@Nullable LockDriver own) {
+    private List<LockDriver> activeExcept(LockDriver own) {
         List<LockDriver> others = new ArrayList<>(active);
         others.remove(own);
         return others;
@@ -97,13 +105,41 @@ final class LockEntry {
         synchronized (this) {
             admission.queued(lock);
         }
+        refuseImpatient();
         admitOthers(true);
     }
 
-    /** Notes that the store has granted the lock to this driver. */
-    void granted(LockDriver lock) {
+    /** Notes that the store has granted the lock to this driver, before its caller gets the hold. */
+    void granted(LockDriver lock, LockOwnership ownership) {
+        Holder last;
         synchronized (this) {
             admission.leave(lock);
+            last = holder;
+            holder = key.readWrite() ? null : new Holder(lock, ownership);
+        }
+        // The last holder has not released the mutex, so the store has lost it. Answers may arrive in any order.
+        if (last != null && last.ownership().token() < ownership.token()) {
+            last.lock().update(state -> {
+                if (state.stillHolds(last.ownership().request())) {
+                    state.lose("the store has granted it to the next caller");
+                }
+            });
+        }
+    }
+
+    /** Lets the waiters that are held back learn of a grant, after its caller has got the hold. */
+    void delivered() {
+        refuseImpatient();
+        admitOthers(true);
+    }
+
+    /** Notes that a request is about to be released in the store. If it has held the mutex, further waiters enter. */
+    void releases(LockRequest request) {
+        synchronized (this) {
+            if (holder == null || holder.ownership().request() != request) {
+                return;
+            }
+            holder = null;
         }
         admitOthers(true);
     }
@@ -117,7 +153,9 @@ final class LockEntry {
         boolean wasActive;
         synchronized (this) {
             wasActive = active.remove(lock);
-            shared.remove(lock.id(), lock);
+            shared = shared == lock ? null : shared;
+            holder = holder != null && holder.lock() == lock ? null : holder;
+            impatient.remove(lock);
             admission.leave(lock);
             if (active.isEmpty() && admission.heldBack().isEmpty()) {
                 retired = true;
@@ -136,7 +174,7 @@ final class LockEntry {
             admitting = true;
         }
         for (Turn next = admitNext(); next != null; next = admitNext()) {
-            if (storeAnswers) {
+            if (storeAnswers && hasRival(next.lock())) {
                 next.lock().update(LockState::storeAnswers);
             }
             next.begins().complete(null);
@@ -144,11 +182,12 @@ final class LockEntry {
     }
 
     private synchronized @Nullable Turn admitNext() {
-        Turn next = admission.admitNext();
+        Turn next = admission.admitNext(holder != null);
         if (next == null) {
             admitting = false;
         } else {
             active.add(next.lock());
+            impatient.remove(next.lock());
         }
         return next;
     }
@@ -159,8 +198,17 @@ final class LockEntry {
         return admission.ahead(lock);
     }
 
-    private static Optional<Outage> outageOf(LockDriver lock) {
-        return lock.compute(state -> Optional.ofNullable(state.outage()));
+    private synchronized boolean hasRival(LockDriver lock) {
+        return admission.hasRival(lock);
+    }
+
+    /** Returns why the lock is not known to be busy for a waiter that is held back. */
+    private Optional<Outage> outageOf(LockDriver lock, LockDriver ahead) {
+        return ahead.compute(state -> Optional.ofNullable(state.outage()))
+                .or(() -> hasRival(lock)
+                        ? Optional.empty()
+                        : Optional.of(
+                                new Outage("the lock store has not yet answered this client's earlier readers", null)));
     }
 
     /** See {@link LockState#refresh}. */
@@ -175,18 +223,39 @@ final class LockEntry {
         if (ahead == null) {
             lock.update(state -> state.timeOut(waiter));
         } else {
-            Outage outage = outageOf(ahead).orElse(null);
+            Outage outage = outageOf(lock, ahead).orElse(null);
             lock.update(state -> state.timeOut(waiter, outage));
         }
     }
 
     /** See {@link LockState#timeOutAfterAnswer}. */
     void timeOutAfterAnswer(LockDriver lock, Waiter waiter) {
-        LockDriver ahead = ahead(lock);
-        if (ahead != null && outageOf(ahead).isEmpty()) {
-            lock.update(state -> state.timeOut(waiter, null));
+        LockDriver ahead;
+        synchronized (this) {
+            ahead = admission.ahead(lock);
+            if (ahead != null) {
+                impatient.put(lock, waiter); // first, because the store may answer at any moment
+            }
+        }
+        Outage outage = ahead == null ? null : outageOf(lock, ahead).orElse(null);
+        if (ahead != null && (outage == null || outage.cause() != null)) {
+            lock.update(state -> state.timeOut(waiter, outage));
         } else {
             lock.update(state -> state.timeOutAfterAnswer(waiter));
         }
+    }
+
+    /** Tells the impatient waiters that the lock is busy, because the store has just answered one of their rivals. */
+    private void refuseImpatient() {
+        Map<LockDriver, Waiter> refused;
+        synchronized (this) {
+            if (impatient.isEmpty()) {
+                return;
+            }
+            refused = new HashMap<>(impatient);
+            refused.keySet().removeIf(lock -> !admission.hasRival(lock));
+            impatient.keySet().removeAll(refused.keySet());
+        }
+        refused.forEach((lock, waiter) -> lock.update(state -> state.timeOut(waiter, null)));
     }
 }

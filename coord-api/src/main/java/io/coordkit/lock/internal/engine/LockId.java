@@ -51,11 +51,6 @@ record LockId(String name, Kind kind, @Nullable FixedLease lease) {
         return lease == null || isReadWrite();
     }
 
-    /** Whether each holder has a request of its own in the store, whatever the client's options are. */
-    boolean isSeparate() {
-        return isReadWrite() || lease != null;
-    }
-
     /**
      * Returns the lowest ten bits of the first fencing token after the store has granted the lock: 1 for readers and 0
      * for all others. The other bits are the store's grant number, and readers get the same number as the last writer.

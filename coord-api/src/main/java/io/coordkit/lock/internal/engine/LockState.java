@@ -8,7 +8,6 @@ import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.Renewal;
 import io.coordkit.observe.CoordEvent.LockReleased;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
 import java.util.stream.Stream;
@@ -30,8 +29,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If the backend keeps the order of calls, the next request follows the release at once; see {@link PendingRelease}.
  *
- * <p>A lease is never handed over, because each holder needs its full time in the store. Instead, the request for the
- * next caller is sent as soon as the last one is granted. So it waits in the store while this client holds the lock.
+ * <p>Only a mutex without a lease has several callers. All others have a state each; see {@link LockEntry}.
  *
  * <p>The {@link LockDriver} synchronizes all access.
  */
@@ -65,9 +63,6 @@ final class LockState {
     /** A release for which the next request does not wait. */
     private final PendingRelease lastRelease;
 
-    /** The requests whose leases were delivered, until they have ended in the store. */
-    private final List<LockRequest> leases = new ArrayList<>(0);
-
     private Phase phase = Phase.OPEN;
     private boolean delayed;
     private boolean storeAnswers;
@@ -90,13 +85,12 @@ final class LockState {
 
     /** Returns the request on which the waiters depend, or null if none was sent for them. */
     private @Nullable LockRequest awaited() {
-        return next != null ? next : releasing != null || policy.hasLease() ? releasing : owned();
+        return next != null ? next : releasing != null ? releasing : owned();
     }
 
-    /** Adds a caller that waits for the lock. Returns false if the caller needs a new object, as after the retirement. */
+    /** Adds a caller that waits for the lock. Returns false if this object is retired, so the caller needs a new one. */
     boolean join(Waiter waiter) {
-        boolean onlyEndsLeases = policy.hasLease() && waiters.isEmpty() && (awaited() != null || !leases.isEmpty());
-        if (phase == Phase.RETIRED || onlyEndsLeases) {
+        if (phase == Phase.RETIRED) {
             return false;
         }
         if (phase == Phase.CLOSING) {
@@ -269,11 +263,7 @@ final class LockState {
     }
 
     private void granted(LockRequest held) {
-        if (holding != null && !loseIfExpired()) { // only a lease has a next request while it is held
-            lose("the store has granted it to the next caller");
-        }
-        // A lease that may have begun before the call would be too short.
-        if (waiters.isEmpty() || !(policy.id().isRenewed() || waiters.hasWaitedFor(held))) {
+        if (waiters.isEmpty()) {
             withdrawNext(held);
         } else {
             next = null;
@@ -289,10 +279,6 @@ final class LockState {
         holding = given;
         effects.add(to -> to.acquired(first, given, handedOver));
         waiters.refuseThoseWithoutWait();
-        if (policy.hasLease()) {
-            leases.add(held);
-            requestAgain(true);
-        }
     }
 
     /** Registers an action that runs when the lock is lost. If it is already lost, the action runs at once. */
@@ -320,7 +306,7 @@ final class LockState {
             held.release();
             if (lastRelease.begin(held)) {
                 requestAgain(held.failures().last() == null);
-            } else if (!policy.hasLease()) {
+            } else {
                 releasing = held;
             }
         }
@@ -366,18 +352,20 @@ final class LockState {
 
     /** Ends the ownership of the lock, and tells its holder. */
     void lose(String reason) {
-        endOwnership(reason);
-        advance();
+        lose(reason, policy.hasLease()); // without its release, a lease could stay taken for hours
     }
 
-    private void endOwnership(String reason) {
+    /** @param awaitRelease whether this object stays in use until the store has released the lost lock */
+    private void lose(String reason, boolean awaitRelease) {
         LockOwnership lost = holding;
         if (lost != null) {
             holding = null;
+            releasing = awaitRelease ? lost.request() : null;
             lost.request().lost();
             List<Runnable> listeners = lost.lose(reason);
             effects.add(to -> to.lost(lost, listeners, reason));
         }
+        advance();
     }
 
     /** Handles the store's answer to a release, or the failure of the release. */
@@ -387,8 +375,6 @@ final class LockState {
         } else if (releasing == released) {
             releasing = null;
             requestAgain(error == null);
-        } else if (leases.remove(released)) {
-            advance();
         } else if (lastRelease.request() == released) {
             lastRelease.acknowledged();
             if (next != null && next.isBusy() && lastRelease.busy() == Busy.OUTDATED && !waiters.isEmpty()) {
@@ -402,13 +388,13 @@ final class LockState {
     /** Returns the requests that are being released, or that will be released when the store has answered them. */
     List<LockRequest> releases() {
         LockRequest unwanted = next != null && next.isRequesting() && waiters.isEmpty() ? next : null;
-        Stream<LockRequest> begun = Stream.concat(Stream.of(lastRelease.request(), releasing), leases.stream())
-                .filter(request -> request != null && request.isReleasing());
+        Stream<LockRequest> begun =
+                Stream.of(lastRelease.request(), releasing).filter(request -> request != null && request.isReleasing());
         return Stream.concat(begun, Stream.ofNullable(unwanted)).toList();
     }
 
     /**
-     * Sends the next request after a release or the grant of a lease, if callers wait for the lock.
+     * Sends the next request after a release, if callers wait for the lock.
      *
      * @param answering whether the store answers this client. If a wait ends soon after, before the answer to the new
      *     request, the lock then counts as busy, not as unreachable
@@ -428,11 +414,17 @@ final class LockState {
             if (next.isWaiting() && waiters.isEmpty()) {
                 withdrawNext(next);
             }
-        } else if (awaited() == null && !waiters.isEmpty()) {
-            if (!delayed) {
+        } else if (holding == null && releasing == null) {
+            if (waiters.isEmpty()) {
+                retireIfReleased();
+            } else if (!delayed) {
                 sendNext();
             }
-        } else if (awaited() == null && phase != Phase.RETIRED && lastRelease.request() == null && leases.isEmpty()) {
+        }
+    }
+
+    private void retireIfReleased() {
+        if (phase != Phase.RETIRED && lastRelease.request() == null) {
             phase = Phase.RETIRED;
             effects.add(LockEffects::retired);
         }
@@ -460,10 +452,6 @@ final class LockState {
     /** Ends all waits, tells the holder that the lock is lost, and releases the lock, because the client closes. */
     void shutDown() {
         endWaits();
-        if (holding != null && !policy.hasLease()) {
-            releasing = holding.request(); // the client waits for this release, which follows the onLost actions
-        }
-        endOwnership(CLIENT_CLOSED);
-        advance();
+        lose(CLIENT_CLOSED, true);
     }
 }

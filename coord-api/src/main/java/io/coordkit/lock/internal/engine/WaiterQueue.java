@@ -44,12 +44,6 @@ final class WaiterQueue {
         withoutWait += waiter.waits() ? 0 : 1;
     }
 
-    /** Returns whether there is a first waiter, and it already waited when this request was last sent. */
-    boolean hasWaitedFor(LockRequest request) {
-        Waiter first = waiters.peek();
-        return first != null && request.wasSentSince(first.startedAt());
-    }
-
     /** Removes and returns the first waiter. The queue must not be empty. */
     Waiter removeFirst() {
         Waiter first = waiters.removeFirst();
