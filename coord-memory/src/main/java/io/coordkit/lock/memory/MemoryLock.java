@@ -35,15 +35,17 @@ final class MemoryLock {
 
     /**
      * Adds the request to the end of the queue, unless it is already in the queue. In both cases, the request expires
-     * one TTL from now, unless it has a longer lease.
+     * one TTL from now, unless it has a longer lease. Returns whether it was added.
      */
-    void enter(MemoryRequest candidacy, long now) {
+    boolean enter(MemoryRequest candidacy, long now) {
         removeExpired(now);
         long end = now + candidacy.ttl().toNanos();
+        boolean isNew = !queue.containsKey(candidacy);
         Entry entry = queue.computeIfAbsent(candidacy, key -> new Entry());
         if (entry.grant == 0 || end - entry.expiresAt > 0) {
             entry.expiresAt = end;
         }
+        return isNew;
     }
 
     /** Whether this request may have the lock now; false if the request is not in the queue. */

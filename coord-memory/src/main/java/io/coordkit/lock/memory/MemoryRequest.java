@@ -68,8 +68,17 @@ final class MemoryRequest implements Candidacy {
 
     @Override
     public CompletionStage<Answer> request() {
+        return request(true);
+    }
+
+    @Override
+    public CompletionStage<Answer> requestOnce() {
+        return request(false);
+    }
+
+    private CompletionStage<Answer> request(boolean waits) {
         try {
-            Reply<Answer> reply = store.request(this);
+            Reply<Answer> reply = store.request(this, waits);
             reply.wake().run();
             return CompletableFuture.completedStage(reply.answer());
         } catch (BackendUnreachableException e) {

@@ -53,14 +53,18 @@ final class MemoryStore {
     /** An answer to a client, and the action that the caller must run afterwards to notify waiting clients. */
     record Reply<T>(T answer, Runnable wake) {}
 
-    synchronized Reply<Answer> request(MemoryRequest candidacy) {
+    /** @param waits false if a new request must not stay in the queue of a busy lock, where it would refuse others */
+    synchronized Reply<Answer> request(MemoryRequest candidacy, boolean waits) {
         requireUp();
         MemoryLock lock = locks.computeIfAbsent(candidacy.key(), key -> new MemoryLock());
         long now = nanoTicker.getAsLong();
-        lock.enter(candidacy, now);
+        boolean isNew = lock.enter(candidacy, now);
         Answer answer = lock.mayHold(candidacy)
                 ? new Answer.Granted(lock.grant(candidacy, now, () -> nextGrant(now)), candidacy.ttl())
                 : new Answer.Pending(lock.retryAfter(candidacy.ttl(), now));
+        if (isNew && !waits && answer instanceof Answer.Pending) {
+            lock.leave(candidacy);
+        }
         return new Reply<>(answer, lock.wakeNext());
     }
 

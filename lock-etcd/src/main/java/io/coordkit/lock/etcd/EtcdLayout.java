@@ -57,10 +57,9 @@ record EtcdLayout(String root) {
 
     EtcdKeys.Shared shared(String name, Access access, long lease, long number) {
         String candidate = candidate(lease, number);
-        String all = sharedPrefix(name);
         return new EtcdKeys.Shared(
-                bytes(all),
-                bytes(access == Access.WRITE ? all : sidePrefix(name, Access.WRITE)),
+                bytes(sharedPrefix(name)),
+                bytes(rivalsPrefix(name, access)),
                 bytes(sidePrefix(name, access) + candidate),
                 bytes(root + "x/" + candidate),
                 grant(name),
@@ -84,6 +83,11 @@ record EtcdLayout(String root) {
     /** The prefix of the keys of the readers or the writers of one read-write lock. */
     String sidePrefix(String name, Access access) {
         return sharedPrefix(name) + (access == Access.WRITE ? "w/" : "r/");
+    }
+
+    /** The prefix of the keys that can block a candidate: those of writers for a reader, and all for a writer. */
+    String rivalsPrefix(String name, Access access) {
+        return access == Access.WRITE ? sharedPrefix(name) : sidePrefix(name, Access.WRITE);
     }
 
     ByteSequence grant(String name) {

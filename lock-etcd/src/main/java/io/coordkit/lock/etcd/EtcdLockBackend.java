@@ -8,6 +8,7 @@ import io.coordkit.etcd.internal.EtcdVersion;
 import io.coordkit.internal.classpath.VersionConflict;
 import io.coordkit.lock.LockGuarantee;
 import io.coordkit.lock.LockGuarantees;
+import io.coordkit.lock.internal.RecentRefusals;
 import io.coordkit.lock.spi.AdminBackend;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.ClientNames;
@@ -17,9 +18,9 @@ import io.coordkit.lock.spi.Renewal;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.options.GetOption;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -61,6 +62,7 @@ final class EtcdLockBackend implements LockBackend {
     private final Runnable onClose;
     private final LongSupplier ticker;
     private final EtcdRenewals renewals;
+    private final RecentRefusals refusals;
     private final Map<Duration, EtcdSession> open = new ConcurrentHashMap<>();
     private final Set<EtcdSession> sessions = ConcurrentHashMap.newKeySet();
     private final Set<EtcdRequest> requests = ConcurrentHashMap.newKeySet();
@@ -70,6 +72,7 @@ final class EtcdLockBackend implements LockBackend {
         this.transactions = new EtcdTransactions(client.getKVClient(), layout, ClientNames.next());
         this.onClose = onClose;
         this.ticker = ticker;
+        this.refusals = new RecentRefusals(ticker);
         this.renewals = new EtcdRenewals(transactions);
     }
 
@@ -123,13 +126,22 @@ final class EtcdLockBackend implements LockBackend {
 
     @Override
     public Candidacy stand(String name, Duration ttl, Runnable wake) {
-        return request(name, ttl, wake, session -> new MutexProtocol(transactions, session, name));
+        return request(
+                name,
+                transactions.layout().mutexPrefix(name),
+                ttl,
+                wake,
+                session -> new MutexProtocol(transactions, session, name));
     }
 
     @Override
     public Optional<ReadWriteBackend> readWrite() {
-        return Optional.of((name, access, ttl, wake) ->
-                request(name, ttl, wake, session -> new ReadWriteProtocol(transactions, session, name, access)));
+        return Optional.of((name, access, ttl, wake) -> request(
+                name,
+                transactions.layout().rivalsPrefix(name, access),
+                ttl,
+                wake,
+                session -> new ReadWriteProtocol(transactions, session, name, access)));
     }
 
     @Override
@@ -138,18 +150,27 @@ final class EtcdLockBackend implements LockBackend {
     }
 
     private EtcdRequest request(
-            String name, Duration ttl, Runnable wake, Function<EtcdSession, QueueProtocol> protocol) {
-        return new EtcdRequest(this, name, ttl, client.getWatchClient(), wake, protocol);
+            String name, String rivals, Duration ttl, Runnable wake, Function<EtcdSession, QueueProtocol> protocol) {
+        return new EtcdRequest(this, name, rivals, ttl, client.getWatchClient(), wake, protocol);
     }
 
     long now() {
         return ticker.getAsLong();
     }
 
-    /** Returns the session (a lease in etcd) that requests with this TTL share. */
+    RecentRefusals refusals() {
+        return refusals;
+    }
+
+    /** Reads whether a request has a key with this prefix. */
+    CompletionStage<Boolean> isRequested(EtcdRequest by, String prefix) {
+        return sessionFor(by).calls().call("lock query", () -> transactions.exists(prefix));
+    }
+
+    /** Returns the session (a lease in etcd) for this request. etcd rounds a TTL up to seconds, so these TTLs share one. */
     EtcdSession sessionFor(EtcdRequest request) {
         requests.add(request);
-        return session(request.ttl());
+        return session(Duration.ofSeconds(EtcdSession.seconds(request.ttl())));
     }
 
     private EtcdSession session(Duration ttl) {
@@ -163,7 +184,7 @@ final class EtcdLockBackend implements LockBackend {
         });
         if (fresh[0] == session) {
             sessions.removeIf(EtcdSession::isOver);
-            open.values().removeIf(EtcdSession::isOver); // each duration of a lease can have a session
+            open.values().removeIf(EtcdSession::isOver);
             sessions.add(session);
             session.open();
         }
@@ -194,9 +215,11 @@ final class EtcdLockBackend implements LockBackend {
         List<EtcdQueueEntry> holders =
                 due.stream().map(one -> ((EtcdRequest) one).holder()).toList();
         Map<EtcdQueueEntry, CompletableFuture<Renewal>> answers = renewals.renew(holders, now());
-        List<CompletionStage<Renewal>> inOrder = new ArrayList<>();
-        holders.forEach(holder -> inOrder.add(answers.get(holder)));
-        return inOrder;
+        return due.stream()
+                .map(EtcdRequest.class::cast)
+                .<CompletionStage<Renewal>>map(request ->
+                        Objects.requireNonNull(answers.get(request.holder())).thenApply(request::withinTtl))
+                .toList();
     }
 
     @Override

@@ -27,6 +27,7 @@ final class EtcdRequest implements Candidacy {
 
     private final EtcdLockBackend backend;
     private final String name;
+    private final String rivals;
     private final Duration ttl;
     private final Runnable wake;
     private final EtcdWatch watch;
@@ -38,16 +39,21 @@ final class EtcdRequest implements Candidacy {
     /** The end of the last lease that etcd has acknowledged, by the backend's ticker. */
     private volatile long keptUntil;
 
-    /** @param protocol creates the protocol of a new entry that belongs to a session's lease */
+    /**
+     * @param rivals the prefix of the keys that a new entry must wait for
+     * @param protocol creates the protocol of a new entry that belongs to a session's lease
+     */
     EtcdRequest(
             EtcdLockBackend backend,
             String name,
+            String rivals,
             Duration ttl,
             Watch watches,
             Runnable wake,
             Function<EtcdSession, QueueProtocol> protocol) {
         this.backend = backend;
         this.name = name;
+        this.rivals = rivals;
         this.ttl = ttl;
         this.wake = wake;
         this.watch = new EtcdWatch(watches, this::keyAheadIsGone);
@@ -79,6 +85,13 @@ final class EtcdRequest implements Candidacy {
     @Override
     public CompletionStage<Answer> request() {
         return ask(backend.now(), LEASES_PER_REQUEST);
+    }
+
+    @Override
+    public CompletionStage<Answer> requestOnce() {
+        return entry.get() == null
+                ? backend.refusals().requestOnce(rivals, () -> backend.isRequested(this, rivals), this::request)
+                : request();
     }
 
     private CompletableFuture<Answer> ask(long calledAt, int leasesLeft) {
@@ -142,14 +155,14 @@ final class EtcdRequest implements Candidacy {
         }
         if (position.predecessor().isPresent()) {
             Predecessor ahead = position.predecessor().get();
-            // A key with a lease of its own can be from a session that this client has forgotten.
-            behindOthers = ahead.lease() == EtcdLayout.leaseOf(ahead.key()) && !backend.owns(ahead.lease());
+            // A key that has moved to a lease of its own can be from a session that this client has forgotten.
+            behindOthers = !ahead.isChanged() && !backend.owns(EtcdLayout.leaseOf(ahead.key()));
             waitedAt = calledAt;
             own.queue().beginWaiting(session.lease().join(), own.revision(), wake);
             watch.follow(ahead.key(), position.readAt(), () -> own.stillExists(ahead));
             return new Answer.Pending(pollInterval()); // the next request also keeps the lease alive
         }
-        Duration validFor = session.validFor(askedAt).minusNanos(calledAt - askedAt);
+        Duration validFor = withinTtl(session.validFor(askedAt)).minusNanos(calledAt - askedAt);
         if (validFor.isNegative() || validFor.isZero()) {
             throw new BackendUnreachableException("etcd did not confirm the lease within the TTL", null);
         }
@@ -160,6 +173,17 @@ final class EtcdRequest implements Candidacy {
             watch.stopAfter(later);
         }
         return new Answer.Granted(position.grant(), validFor);
+    }
+
+    /** The session's TTL may be longer than this request's. */
+    private Duration withinTtl(Duration validFor) {
+        return validFor.compareTo(ttl) < 0 ? validFor : ttl;
+    }
+
+    Renewal withinTtl(Renewal renewal) {
+        return renewal instanceof Renewal.Extended extended
+                ? new Renewal.Extended(withinTtl(extended.validFor()))
+                : renewal;
     }
 
     private Duration pollInterval() {

@@ -19,13 +19,12 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A lease in etcd. All lock requests of a client with the same TTL share it. A session has no timer of its own. Each
+ * A lease in etcd. All lock requests of a client with the same TTL in whole seconds share it. A session has no timer of its own. Each
  * request and each renewal also keeps the lease alive, with at most one keep-alive call per quarter of the TTL. When
  * there are no more requests and renewals, the lease expires.
  *
  * <p>The session reports how long the lease is certainly valid. This time counts from the moment when the last
- * confirmed keep-alive was sent. It is never longer than the requested TTL, although etcd rounds a TTL up to whole
- * seconds and to a minimum.
+ * confirmed keep-alive was sent. It is never longer than the requested TTL, although etcd raises a TTL to its minimum.
  *
  * <p>Thread-safe.
  */
@@ -131,7 +130,7 @@ final class EtcdSession {
         return EtcdLockCalls.unlessLeaseGone(calls.callOnce("release", () -> leases.revoke(id)));
     }
 
-    private static long seconds(Duration time) {
+    static long seconds(Duration time) {
         return time.plusSeconds(1).minusNanos(1).toSeconds();
     }
 

@@ -222,12 +222,7 @@ final class EtcdTransactions {
         if (withTombstone) {
             steps.add(putUnder(lease, keys.tombstone(), ByteSequence.EMPTY));
         }
-        GetOption any = GetOption.builder()
-                .isPrefix(true)
-                .withKeysOnly(true)
-                .withLimit(1)
-                .build();
-        steps.add(Op.get(keys.all(), any));
+        steps.add(Op.get(keys.all(), anyKey()));
         steps.add(Op.get(keys.entered(), GetOption.DEFAULT));
         return kv.txn().Then(steps.toArray(Op[]::new)).commit();
     }
@@ -265,6 +260,12 @@ final class EtcdTransactions {
                                     (first, second) -> Stream.concat(first.stream(), second.stream())
                                             .toList());
                 });
+    }
+
+    /** Reads whether a key with this prefix exists. The read is linearizable, like all others. */
+    CompletableFuture<Boolean> exists(String prefix) {
+        return kv.get(EtcdLayout.bytes(prefix), anyKey())
+                .thenApply(reply -> !reply.getKvs().isEmpty());
     }
 
     /** The greatest number of steps that a transaction for several locks should have. */
@@ -307,6 +308,14 @@ final class EtcdTransactions {
 
     static Cmp changedAt(ByteSequence key, long revision) {
         return new Cmp(key, Cmp.Op.EQUAL, CmpTarget.modRevision(revision));
+    }
+
+    private static GetOption anyKey() {
+        return GetOption.builder()
+                .isPrefix(true)
+                .withKeysOnly(true)
+                .withLimit(1)
+                .build();
     }
 
     private static GetOption oldestAfter(long revision) {

@@ -26,11 +26,13 @@ abstract class QueueProtocol {
      *
      * @param key its key
      * @param revision the revision of etcd at which the key was created
-     * @param lease the lease to which the key belongs
+     * @param isChanged whether the key was written again. It may then belong to another lease than its name says. Reads
+     *     without values need not report a key's lease
      */
-    record Predecessor(ByteSequence key, long revision, long lease) {
+    record Predecessor(ByteSequence key, long revision, boolean isChanged) {
         static Predecessor of(KeyValue entry) {
-            return new Predecessor(entry.getKey(), entry.getCreateRevision(), entry.getLease());
+            return new Predecessor(
+                    entry.getKey(), entry.getCreateRevision(), entry.getModRevision() != entry.getCreateRevision());
         }
     }
 

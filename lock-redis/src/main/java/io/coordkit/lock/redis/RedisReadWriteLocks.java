@@ -60,11 +60,17 @@ final class RedisReadWriteLocks implements ReadWriteBackend {
 
         @Override
         public CompletionStage<Answer> request() {
-            return runRequest(this::send, this::answer);
+            return runRequest(() -> send(true), this::answer);
         }
 
-        private CompletionStage<Result> send() {
-            List<String> arguments = List.of(id(), Long.toString(ttl().toMillis()), access == Access.WRITE ? "w" : "r");
+        @Override
+        public CompletionStage<Answer> requestOnce() {
+            return runRequest(() -> send(false), this::answer);
+        }
+
+        private CompletionStage<Result> send(boolean waits) {
+            List<String> arguments = List.of(
+                    id(), Long.toString(ttl().toMillis()), access == Access.WRITE ? "w" : "r", waits ? "1" : "0");
             return backend.acks().run(request, keys().sharedAndHighWater(), arguments);
         }
 

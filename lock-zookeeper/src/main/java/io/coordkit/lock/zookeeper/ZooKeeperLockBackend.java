@@ -6,13 +6,16 @@ import io.coordkit.internal.concurrent.CallTimeouts;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.lock.LockGuarantee;
 import io.coordkit.lock.LockGuarantees;
+import io.coordkit.lock.internal.RecentRefusals;
 import io.coordkit.lock.spi.AdminBackend;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.ClientNames;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.ReadWriteBackend;
+import io.coordkit.lock.spi.ReadWriteBackend.Access;
 import io.coordkit.lock.spi.Renewal;
 import io.coordkit.lock.zookeeper.ZooKeeperCalls.LeaderSync;
+import io.coordkit.lock.zookeeper.ZooKeeperRequest.Rivals;
 import io.coordkit.time.Scheduler;
 import io.coordkit.time.SystemScheduler;
 import io.coordkit.zookeeper.internal.ZooKeeperAddress;
@@ -65,6 +68,7 @@ final class ZooKeeperLockBackend implements LockBackend {
     private final CallTimeouts timeouts = new CallTimeouts(CALL_TIMEOUT);
     private final CallTimeouts renewalTimeouts;
     private final FreeQueues free = new FreeQueues();
+    private final RecentRefusals refusals = new RecentRefusals(timer::nanoTime);
     private final AtomicLong candidates = new AtomicLong();
     private final Set<QueueEntry> entries = ConcurrentHashMap.newKeySet();
     private final OverdueEntries overdue = new OverdueEntries(timer, entries);
@@ -128,19 +132,22 @@ final class ZooKeeperLockBackend implements LockBackend {
 
     @Override
     public Candidacy stand(String name, Duration ttl, Runnable wake) {
-        return new ZooKeeperRequest(this, ttl, () -> {
-            QueueNode node = new QueueNode(calls, free, path(ZooKeeperPaths.queue(name)), nextCandidate());
+        String queue = path(ZooKeeperPaths.queue(name));
+        return new ZooKeeperRequest(this, ttl, new Rivals(queue, false), () -> {
+            QueueNode node = new QueueNode(calls, free, queue, nextCandidate());
             return new QueueEntry(this, node, ttl, wake);
         });
     }
 
     @Override
     public Optional<ReadWriteBackend> readWrite() {
-        return Optional.of((name, access, ttl, wake) -> new ZooKeeperRequest(this, ttl, () -> {
-            String candidate = ZooKeeperPaths.shared(nextCandidate(), access);
-            QueueNode node = new QueueNode(calls, free, path(ZooKeeperPaths.sharedQueue(name)), candidate);
-            return new ReadWriteEntry(this, node, access, ttl, wake);
-        }));
+        return Optional.of((name, access, ttl, wake) -> {
+            String queue = path(ZooKeeperPaths.sharedQueue(name));
+            return new ZooKeeperRequest(this, ttl, new Rivals(queue, access == Access.READ), () -> {
+                QueueNode node = new QueueNode(calls, free, queue, ZooKeeperPaths.shared(nextCandidate(), access));
+                return new ReadWriteEntry(this, node, access, ttl, wake);
+            });
+        });
     }
 
     @Override
@@ -181,6 +188,10 @@ final class ZooKeeperLockBackend implements LockBackend {
 
     Scheduler timer() {
         return timer;
+    }
+
+    RecentRefusals refusals() {
+        return refusals;
     }
 
     NodeRemovals removals() {

@@ -160,7 +160,7 @@ final class ZooKeeperPaths {
     }
 
     /** Whether the name of a node ends with an underscore and a number. Not a pattern, because that is slower. */
-    private static boolean isEntry(String node) {
+    static boolean isEntry(String node) {
         int number = node.indexOf('_') + 1;
         int digits = node.startsWith("-", number) ? number + 1 : number;
         int end = digits;

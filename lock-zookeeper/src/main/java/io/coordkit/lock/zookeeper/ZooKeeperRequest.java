@@ -21,13 +21,23 @@ import org.jspecify.annotations.Nullable;
 final class ZooKeeperRequest implements Candidacy {
     private final ZooKeeperLockBackend backend;
     private final Duration ttl;
+    private final Rivals rivals;
     private final Supplier<QueueEntry> newEntry;
     private volatile @Nullable QueueEntry entry;
     private volatile @Nullable LeasedNode lease;
 
-    ZooKeeperRequest(ZooKeeperLockBackend backend, Duration ttl, Supplier<QueueEntry> newEntry) {
+    /** The entries that a new request must wait for: those of a queue, or for a reader only the writers among them. */
+    record Rivals(String queue, boolean onlyWriters) {
+        boolean areAmong(List<String> nodes) {
+            return nodes.stream()
+                    .anyMatch(node -> ZooKeeperPaths.isEntry(node) && (!onlyWriters || ZooKeeperPaths.isWriter(node)));
+        }
+    }
+
+    ZooKeeperRequest(ZooKeeperLockBackend backend, Duration ttl, Rivals rivals, Supplier<QueueEntry> newEntry) {
         this.backend = backend;
         this.ttl = ttl;
+        this.rivals = rivals;
         this.newEntry = newEntry;
     }
 
@@ -40,6 +50,16 @@ final class ZooKeeperRequest implements Candidacy {
         }
         // The timeout comes first, so that a late answer changes nothing.
         return backend.withTimeout(leased.read()).thenCompose(state -> requestAgain(current, state));
+    }
+
+    @Override
+    public CompletionStage<Answer> requestOnce() {
+        return entry == null ? backend.refusals().requestOnce(rivals, this::isTaken, this::request) : request();
+    }
+
+    private CompletionStage<Boolean> isTaken() {
+        return backend.withTimeout(backend.calls().listCurrentOrEmpty(rivals.queue()))
+                .thenApply(rivals::areAmong);
     }
 
     /** Repeats the request after a call of {@link #keepFor}, which may or may not have taken effect. */
