@@ -21,6 +21,8 @@ import java.util.zip.CRC32;
  * the value into {@code !VALUE REASON}. The key expires with the lock's TTL or lease</td></tr>
  * <tr><td>{@code ck:{b}:q:NAME}</td><td>the candidates that wait for this mutex. A sorted set, whose score is the
  * server time in ms after which a candidate counts as dead. The key expires with its last entry</td></tr>
+ * <tr><td>{@code ck:{b}:a:NAME}</td><td>the same candidates, sorted by arrival. Releases 1 to 7 do not use this key, so
+ * it may lack their candidates, or list some that no longer wait</td></tr>
  * <tr><td>{@code ck:{b}:p:NAME}</td><td>all candidates of a read-write lock, sorted by arrival. A forced release
  * renames a holder to {@code !CANDIDATE} in this set and the next two</td></tr>
  * <tr><td>{@code ck:{b}:d:NAME}</td><td>the same candidates, sorted by the server time in ms after which each counts as
@@ -85,6 +87,10 @@ final class RedisKeys {
 
     String queue() {
         return bucketPrefix + "q:" + name;
+    }
+
+    String arrivals() {
+        return bucketPrefix + "a:" + name;
     }
 
     /** The five keys of a read-write lock, in the order that the Lua scripts expect. */

@@ -19,13 +19,21 @@ import java.util.concurrent.atomic.AtomicLong;
  * Therefore the lock is given only for the time until the waiter's entry in the queue would have expired. Dead waiters
  * delay the others by at most one TTL in total. If replicas must acknowledge grants, the message only wakes the waiter,
  * whose next call confirms the grant.
+ *
+ * <p>Releases 1 to 7 pass the mutex to the waiter whose entry expires first. So their waiters with a short lease could
+ * overtake this request for ever. If the request meets such a waiter, it keeps its entry only for {@link #SHORT_STAY} at a
+ * time.
  */
 final class RedisMutexRequest extends RedisRequest {
+    private static final Duration SHORT_STAY = Duration.ofSeconds(1);
+
     private volatile boolean maybeQueued;
+    /** Whether the request uses {@link #SHORT_STAY}. A late copy of a call can then shorten its entry at any time. */
+    private volatile boolean staysShortly;
     /** The number of the latest call of {@link #keepFor}. */
     private final AtomicLong leaseCalls = new AtomicLong();
 
-    /** Until this {@link System#nanoTime}, the lease lasts whichever of its calls a failover loses. */
+    /** The earliest end of the lease, by {@link System#nanoTime}, even if a failover loses calls of {@link #keepFor}. */
     private volatile OptionalLong safeUntil = OptionalLong.empty();
 
     private volatile boolean behindOthers;
@@ -74,6 +82,7 @@ final class RedisMutexRequest extends RedisRequest {
         Duration left = Duration.ofNanos(queuedUntil - System.nanoTime());
         // The remaining time must be long enough for a renewal, even if Redis is unavailable for a moment.
         if (grant > holdersGrant
+                && !staysShortly
                 && left.compareTo(ttl().dividedBy(2)) > 0
                 && !backend.acks().areRequired()) {
             backend.wakeups().remove(this);
@@ -93,9 +102,9 @@ final class RedisMutexRequest extends RedisRequest {
         maybeQueued |= waits;
         safeUntil = OptionalLong.empty();
         long sentAt = System.nanoTime();
+        String stay = Long.toString(waits ? stay().toMillis() : 0);
         return runRequest(
-                () -> backend.request(
-                        keys(), List.of(id(), Long.toString(ttl().toMillis()), wasQueued, waits ? "1" : "0")),
+                () -> backend.request(keys(), List.of(id(), Long.toString(ttl().toMillis()), wasQueued, stay)),
                 reply -> {
                     behindOthers = reply.size() > 2 && number(reply, 4) == 1;
                     if (behindOthers) {
@@ -106,12 +115,21 @@ final class RedisMutexRequest extends RedisRequest {
                         // One per cent less, because the server's clock may run faster than this machine's.
                         queuedUntil =
                                 sentAt + Duration.ofMillis(number(reply, 3)).toNanos() / 100 * 99;
+                        if (number(reply, 5) == 1 && stay().compareTo(SHORT_STAY) > 0) {
+                            staysShortly = true;
+                            wake();
+                        }
                     }
                     return answer(reply);
                 });
     }
 
-    /** Only a lock that this client has can be one that is being released. */
+    @Override
+    Duration stay() {
+        return staysShortly ? SHORT_STAY : ttl();
+    }
+
+    /** If this client is the holder, it may have begun to release the lock. */
     @Override
     public boolean isBehindOthers() {
         return behindOthers;

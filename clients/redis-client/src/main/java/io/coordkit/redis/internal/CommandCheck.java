@@ -25,9 +25,6 @@ public final class CommandCheck {
     private static final Pattern FORBIDDEN = Pattern.compile(
             "(?i)NOPERM|ACL failure|can't run|(?<!OOM command )not allowed|not supported|unsupported|unknown .*command");
 
-    /** A user may be limited to the keys of its own locks. */
-    private static final Pattern FORBIDDEN_KEY = Pattern.compile("NOPERM .* to access .*key");
-
     private final RedisScript script = RedisScript.load(CommandCheck.class, "try-commands");
     private final String subject;
     private final List<ScriptCommand> essential;
@@ -63,7 +60,7 @@ public final class CommandCheck {
                     return refused;
                 })
                 .exceptionallyCompose(failure -> {
-                    if (!FORBIDDEN_KEY.matcher(RedisFailure.reason(failure)).lookingAt()) {
+                    if (!RedisFailure.isRefusedKey(RedisFailure.reason(failure))) {
                         return CompletableFuture.failedStage(failure);
                     }
                     log.warn(

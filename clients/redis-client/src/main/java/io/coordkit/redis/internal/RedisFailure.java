@@ -16,6 +16,8 @@ public final class RedisFailure {
     /** Redis 6.2 puts the position in the script before the error. */
     private static final Pattern REFUSED_WRITE = Pattern.compile("^READONLY |^ERR Error running script .*-READONLY ");
 
+    private static final Pattern REFUSED_KEY = Pattern.compile("NOPERM .* to access .*key");
+
     private RedisFailure() {}
 
     /** Whether Redis refused the user or the password. Then every further call fails until the login is corrected. */
@@ -26,6 +28,11 @@ public final class RedisFailure {
     /** Whether Redis has answered that it does not run a command, or not for this user. */
     public static boolean isRefusedCommand(String reason) {
         return reason.startsWith("NOPERM ") || reason.startsWith("ERR ");
+    }
+
+    /** Whether the user may not use one of a call's keys. It may be limited to the keys of its own locks. */
+    public static boolean isRefusedKey(String reason) {
+        return REFUSED_KEY.matcher(reason).lookingAt();
     }
 
     /** Whether Redis does not know the script that a call has named by its digest. */
