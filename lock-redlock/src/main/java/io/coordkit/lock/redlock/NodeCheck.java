@@ -13,6 +13,7 @@ import static io.coordkit.redis.internal.ScriptCommand.TIME;
 import static io.coordkit.redis.internal.ScriptCommand.ZADD;
 import static io.coordkit.redis.internal.ScriptCommand.ZCOUNT;
 import static io.coordkit.redis.internal.ScriptCommand.ZPOPMIN;
+import static io.coordkit.redis.internal.ScriptCommand.ZRANGE;
 import static io.coordkit.redis.internal.ScriptCommand.ZREM;
 import static io.coordkit.redis.internal.ScriptCommand.ZREMRANGEBYSCORE;
 import static io.coordkit.redis.internal.ScriptCommand.ZSCORE;
@@ -45,7 +46,7 @@ final class NodeCheck {
     private static final CommandCheck COMMANDS = new CommandCheck(
             "locks",
             List.of(TIME, HMGET, GET, SET, DEL, ZREM),
-            List.of(ZREMRANGEBYSCORE, ZPOPMIN, PTTL, PEXPIRE, PEXPIREAT, ZADD, ZSCORE, ZCOUNT, HSET, HDEL));
+            List.of(ZREMRANGEBYSCORE, ZPOPMIN, PTTL, PEXPIRE, PEXPIREAT, ZADD, ZSCORE, ZCOUNT, ZRANGE, HSET, HDEL));
 
     private final RedisScript inspect;
     private final List<String> rules;

@@ -74,6 +74,10 @@ final class RedlockKeys {
                 .filter(name -> name.startsWith(namePrefix));
     }
 
+    String name() {
+        return name;
+    }
+
     String lock() {
         return bucketPrefix + "l:" + name;
     }

@@ -50,12 +50,17 @@ final class RedlockNode {
         return connection;
     }
 
-    /** Asks the node to vote for a lock request and the value that it proposes. */
-    CompletableFuture<List<Object>> vote(RedlockKeys keys, String candidate, long value, String ttlMillis) {
+    /**
+     * Asks the node to vote for a lock request and the value that it proposes.
+     *
+     * @param yields whether the node only queues the request, even if the lock is free
+     */
+    CompletableFuture<List<Object>> vote(
+            RedlockKeys keys, String candidate, long value, String ttlMillis, boolean yields) {
         return run(
                 scripts.vote(),
                 List.of(RedlockKeys.MARKER, keys.lock(), keys.highWater(), keys.queue()),
-                withRules(candidate, Long.toString(value), ttlMillis));
+                withRules(candidate, Long.toString(value), ttlMillis, yields ? "1" : "0"));
     }
 
     /** Removes the node's vote if it is for this request and this value. */

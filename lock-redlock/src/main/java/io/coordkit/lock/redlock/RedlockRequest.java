@@ -50,6 +50,9 @@ final class RedlockRequest implements Candidacy {
     private final AtomicReferenceArray<CompletableFuture<?>> lastCalls;
     private final AtomicReferenceArray<@Nullable CompletableFuture<?>> releases;
     private volatile boolean asked;
+    /** Whether the current call leaves a free lock to an earlier waiter of this client. */
+    private volatile boolean yields;
+
     private volatile boolean abandoned;
     private volatile long granted;
     private volatile long grantedAt;
@@ -116,13 +119,23 @@ final class RedlockRequest implements Candidacy {
 
     @Override
     public CompletionStage<Answer> request() {
+        return request(true);
+    }
+
+    @Override
+    public CompletionStage<Answer> requestOnce() {
+        return request(false);
+    }
+
+    private CompletionStage<Answer> request(boolean waits) {
         try {
             backend.options().requireTtl(ttl);
         } catch (ConfigurationException e) {
             return CompletableFuture.failedStage(e);
         }
         asked = true;
-        backend.wakeups().add(this); // before the call, because the wake-up may arrive before the answer
+        yields =
+                backend.wakeups().add(this, waits); // before the call, because the wake-up may arrive before the answer
         return propose(backend.now());
     }
 
@@ -164,7 +177,7 @@ final class RedlockRequest implements Candidacy {
         ProposalVotes ballot = new ProposalVotes(backend.nodes());
         for (int i = 0; i < backend.nodes().size(); i++) {
             int node = i;
-            CompletableFuture<List<Object>> vote = backend.nodes().get(i).vote(keys, id, value, ttlMillis());
+            CompletableFuture<List<Object>> vote = backend.nodes().get(i).vote(keys, id, value, ttlMillis(), yields);
             alsoAwait(i, vote);
             var unused = backend.withTimeout(vote)
                     .thenApply(reply -> backend.isLate(sentAt) ? LATE : NodeAnswer.of(reply))

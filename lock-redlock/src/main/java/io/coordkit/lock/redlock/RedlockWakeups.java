@@ -1,5 +1,6 @@
 package io.coordkit.lock.redlock;
 
+import io.coordkit.lock.internal.OwnWaiters;
 import io.coordkit.redis.internal.RedisChannels;
 import io.coordkit.redis.internal.RedisConnection;
 import java.time.Duration;
@@ -18,6 +19,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class RedlockWakeups {
     private final Map<String, RedlockRequest> waiting = new ConcurrentHashMap<>();
+    private final OwnWaiters<RedlockRequest> byName = new OwnWaiters<>();
     private final List<Subscription> subscriptions;
 
     RedlockWakeups(List<RedlockNode> nodes, String client) {
@@ -26,13 +28,20 @@ final class RedlockWakeups {
                 nodes.stream().map(node -> new Subscription(node, channel)).toList();
     }
 
-    /** Registers a request, so that messages wake it. The client must also {@link #subscribe}. */
-    void add(RedlockRequest request) {
+    /**
+     * Registers a request, so that messages wake it. The client must also {@link #subscribe}.
+     *
+     * @param waits whether its caller waits for a busy lock
+     * @return true if the request is new, and must yield to an earlier waiter of this client
+     */
+    boolean add(RedlockRequest request, boolean waits) {
         waiting.put(request.id(), request);
+        return waits && byName.add(request.keys().name(), request);
     }
 
     void remove(RedlockRequest request) {
         waiting.remove(request.id());
+        byName.remove(request.keys().name(), request);
     }
 
     /** Subscribes on all connected nodes, and returns the shortest time from {@link RedisChannels#subscribe}. */

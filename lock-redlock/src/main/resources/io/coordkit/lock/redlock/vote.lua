@@ -1,7 +1,8 @@
 -- Votes for a candidate (a lock request) and the value that it proposes. The lock must be free, and the value must be
 -- higher than all values of the bucket that this node has voted for. If the lock is not free, the candidate is queued.
 -- KEYS  1 marker, 2 lock, 3 highest value of the bucket, 4 queue
--- ARGV  1 max TTL in ms, 2 number of nodes, 3 candidate, 4 proposed value, 5 TTL in ms
+-- ARGV  1 max TTL in ms, 2 number of nodes, 3 candidate, 4 proposed value, 5 TTL in ms, 6 '1' if the candidate
+--       leaves a free lock to an earlier waiter
 -- Returns {1} if the node has voted for the candidate, {0, vote, its remaining TTL in ms} if it has voted for another
 --         one, {2, highest value} if the proposed value is too low, or a refusal if the node must not vote
 local refused = refusal()
@@ -17,15 +18,21 @@ if vote == ARGV[3] .. ' ' .. ARGV[4] then -- a repeated call
   end
   return {1}
 end
-if held and string.sub(held, 1, string.len(ARGV[3]) + 1) ~= ARGV[3] .. ' ' then
+if held and string.sub(held, 1, string.len(ARGV[3]) + 1) ~= ARGV[3] .. ' ' or not held and ARGV[6] == '1' then
   local time = redis.call('TIME')
   local now = time[1] * 1000 + math.floor(time[2] / 1000)
   local expiry = redis.call('ZSCORE', KEYS[4], ARGV[3])
   if not expiry or expiry - now < ARGV[5] / 2 then -- a candidate that asks more often keeps its position in the queue
-    redis.call('ZADD', KEYS[4], string.format('%.0f', now + ARGV[5]), ARGV[3])
+    -- Waiters are woken by expiry. So an entry lasts as long as those ahead, or a short lease would always overtake them.
+    local last = redis.call('ZRANGE', KEYS[4], -1, -1, 'WITHSCORES')[2]
+    expiry = math.max(now + ARGV[5], last and last + 1 or 0)
+    redis.call('ZADD', KEYS[4], string.format('%.0f', expiry), ARGV[3])
   end
-  if redis.call('PTTL', KEYS[4]) < tonumber(ARGV[5]) then -- never shortened, because another waiter's TTL may be longer
-    redis.call('PEXPIRE', KEYS[4], ARGV[5])
+  if redis.call('PTTL', KEYS[4]) < expiry - now then -- never shortened, because another waiter's TTL may be longer
+    redis.call('PEXPIRE', KEYS[4], string.format('%.0f', expiry - now))
+  end
+  if not held then
+    return {0, 'an earlier waiter', '100'} -- if that one leaves instead, the candidate soon asks again
   end
   return {0, vote or held, tostring(redis.call('PTTL', KEYS[2]))}
 end

@@ -8,6 +8,7 @@ import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ThreadLocalRandom;
@@ -199,14 +200,15 @@ final class SqlRequest implements Candidacy {
             receive(early.get());
             return CompletableFuture.completedStage(early.get());
         }
+        boolean yields = false;
         if (!mayWait) {
             mayWait = true;
             waitsSince = System.nanoTime();
             setBusy(ttlMillis()); // until the database answers
             // Before the call, because the notification can arrive before the answer.
-            database.waiters().add(this);
+            yields = database.waiters().add(this);
         }
-        return send(true).thenApply(answer -> {
+        return (yields ? look() : send(true)).thenApply(answer -> {
             if (answer instanceof Answer.Pending) {
                 database.waiters().start();
             }
@@ -217,6 +219,14 @@ final class SqlRequest implements Candidacy {
     @Override
     public CompletionStage<Answer> requestOnce() {
         return send(false);
+    }
+
+    /** Only reads the lock. If it is free, the next poll wakes the earlier waiter, unless that has got it by then. */
+    private CompletionStage<Answer> look() {
+        return database.call(session -> {
+            LockRows.Taken lock = database.rows().taken(session, Set.of(name)).get(name);
+            return busy(lock == null ? 0 : lock.left());
+        });
     }
 
     private CompletionStage<Answer> send(boolean waits) {
@@ -254,7 +264,11 @@ final class SqlRequest implements Candidacy {
                     database.rows().release(session, this);
                     return this;
                 }))
-                .thenApply(released -> null);
+                .thenRun(() -> {
+                    if (grant != 0) {
+                        database.waiters().wakeFirst(name);
+                    }
+                });
     }
 
     @Override

@@ -5,6 +5,7 @@ import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlSession;
 import io.coordkit.jdbc.internal.background.BackgroundLoop;
 import io.coordkit.jdbc.internal.notify.NotificationListener;
+import io.coordkit.lock.internal.OwnWaiters;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -68,6 +69,9 @@ final class SqlWakeups implements NotificationListener.Subscriber, AutoCloseable
     private final Optional<NotificationListener> listener;
     private final BackgroundLoop loop;
     private final Map<Long, SqlRequest> waiting = new ConcurrentHashMap<>();
+    /** The same requests, if the database has no queue for them. */
+    private final OwnWaiters<SqlRequest> unqueued = new OwnWaiters<>();
+
     private final AtomicBoolean isPollDue = new AtomicBoolean();
     private final ReentrantLock running = new ReentrantLock();
     private volatile long neededAt = System.nanoTime() - LINGER.toNanos();
@@ -90,13 +94,20 @@ final class SqlWakeups implements NotificationListener.Subscriber, AutoCloseable
         listener.ifPresent(shared -> shared.add(this));
     }
 
-    /** Adds a request that may have to wait. */
-    void add(SqlRequest request) {
+    /** Adds a request that may have to wait. Returns true if it must yield to an earlier waiter of this client. */
+    boolean add(SqlRequest request) {
         waiting.put(request.ticket(), request);
+        return !rows.notifies() && unqueued.add(request.name(), request);
     }
 
     void remove(SqlRequest request) {
         waiting.remove(request.ticket());
+        unqueued.remove(request.name(), request);
+    }
+
+    /** Wakes this client's first waiter for a lock that the client has released, unless the database does that. */
+    void wakeFirst(String name) {
+        unqueued.first(name).ifPresent(SqlRequest::wake);
     }
 
     /** Starts to look for released locks, because a request has to wait. */
