@@ -110,6 +110,19 @@ public final class SettingTable {
                 .range(String.format(Locale.ROOT, "%,d to %,d", least, most));
     }
 
+    /** A number from 0, or a word that stands for {@link Integer#MAX_VALUE}. */
+    Draft<Integer> numberOr(String word, String key) {
+        return new Draft<Integer>(
+                        key,
+                        "text",
+                        (all, name) ->
+                                all.text(name).filter(word::equalsIgnoreCase).isPresent()
+                                        ? Optional.of(Integer.MAX_VALUE)
+                                        : all.integer(name))
+                .limits(0, null)
+                .range("0 or greater, or `" + word + "`");
+    }
+
     Draft<Long> largeNumber(String key, long least, long most) {
         return new Draft<Long>(key, "number", (all, name) -> all.number(name, least, most)).limits(least, most);
     }

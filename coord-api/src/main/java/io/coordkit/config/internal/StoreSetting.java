@@ -29,7 +29,7 @@ public final class StoreSetting {
     public static final Setting<Boolean> EVICTION_ALLOWED = TABLE.flag("eviction-allowed", false)
             .help("Redis: accept a server that may evict locks. An evicted lock can have two holders until the"
                     + " first one's next renewal.");
-    public static final Setting<Integer> REPLICA_ACKS = TABLE.number("replica-acks", 0)
+    public static final Setting<Integer> REPLICA_ACKS = TABLE.numberOr("connected", "replica-acks")
             .byDefault(0)
             .help("Redis: how many replicas must [acknowledge](lock-stores.md#replica-acknowledgement) each"
                     + " acquisition, lease and renewal, so that a failover keeps the lock. Set it in all processes.");

@@ -8,6 +8,7 @@ import io.coordkit.lock.LockRuntime;
 import io.coordkit.lock.Locks;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.redis.RedisAccess;
+import io.coordkit.redis.internal.AcknowledgedCalls;
 import io.coordkit.redis.internal.RedisAddress;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.redisson.internal.RedissonConnection;
@@ -99,6 +100,12 @@ import org.redisson.api.RedissonClient;
  * <p>The returned clients are thread-safe.
  */
 public final class RedisLocks {
+    /**
+     * The value of {@code replicaAcks} for all replicas that are connected, as {@code replica-acks=connected}. Locks then
+     * keep working while a replica is down, but a failover to that replica can lose them.
+     */
+    public static final int CONNECTED_REPLICAS = AcknowledgedCalls.CONNECTED;
+
     private RedisLocks() {}
 
     /** Creates a lock client that uses the caller's own Redisson client, with default options. */
@@ -130,7 +137,7 @@ public final class RedisLocks {
     /**
      * As {@link #using(RedissonClient, RedisLockOptions, CoordObserver)}, with replica acknowledgement.
      *
-     * @param replicaAcks how many replicas must acknowledge each grant, lease and renewal; 0 or greater
+     * @param replicaAcks how many replicas must acknowledge each grant, lease and renewal: 0 or greater, or {@link #CONNECTED_REPLICAS}
      * @throws io.coordkit.ConfigurationException also if replicas must acknowledge, and the client is a wrapper
      */
     public static LockClient using(
@@ -157,7 +164,7 @@ public final class RedisLocks {
     /**
      * As {@link #on(RedisAccess, RedisLockOptions, CoordObserver)}, with replica acknowledgement.
      *
-     * @param replicaAcks how many replicas must acknowledge each grant, lease and renewal; 0 or greater
+     * @param replicaAcks how many replicas must acknowledge each grant, lease and renewal: 0 or greater, or {@link #CONNECTED_REPLICAS}
      */
     public static LockClient on(RedisAccess redis, RedisLockOptions options, int replicaAcks, CoordObserver observer) {
         return create(RedisConnection.of(redis), options, replicaAcks, observer);
@@ -196,7 +203,7 @@ public final class RedisLocks {
     /**
      * As {@link #connect(String, RedisLockOptions, CoordObserver)}, with replica acknowledgement.
      *
-     * @param replicaAcks how many replicas must acknowledge each grant, lease and renewal; 0 or greater
+     * @param replicaAcks how many replicas must acknowledge each grant, lease and renewal: 0 or greater, or {@link #CONNECTED_REPLICAS}
      */
     public static LockClient connect(String uri, RedisLockOptions options, int replicaAcks, CoordObserver observer) {
         StoreSetting.REPLICA_ACKS.check(replicaAcks);

@@ -25,7 +25,7 @@ final class ReplicaAcks {
     private final RedisConnection redis;
     private final @Nullable AcknowledgedCalls calls;
 
-    /** @param replicas how many replicas must acknowledge; 0 for none */
+    /** @param replicas how many replicas must acknowledge: 0 for none, or {@link AcknowledgedCalls#CONNECTED} */
     ReplicaAcks(RedisConnection redis, int replicas) {
         this.redis = redis;
         this.calls = replicas == 0 ? null : new AcknowledgedCalls(redis, replicas);
@@ -77,8 +77,8 @@ final class ReplicaAcks {
         unacknowledged.ifPresent(reason -> {
             if (RedisFailure.isRefusedCommand(reason)) {
                 throw new BackendUnreachableException(
-                        "Redis refuses WAIT, which replica-acks needs. Connect to a primary, and give this user the"
-                                + " right +wait: " + reason,
+                        "Redis refuses a command that replica-acks needs. Connect to a primary, and give this user the"
+                                + " right +wait, and for the value 'connected' also +info: " + reason,
                         null);
             }
             log.warn(

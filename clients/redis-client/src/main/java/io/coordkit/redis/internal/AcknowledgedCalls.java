@@ -28,6 +28,9 @@ import org.jspecify.annotations.Nullable;
  * one batch at a time: all scripts that have arrived during the last batch, followed by one {@code WAIT}.
  */
 public final class AcknowledgedCalls {
+    /** In place of a number of replicas: those that are connected. Each batch counts them, which takes a round trip. */
+    public static final int CONNECTED = Integer.MAX_VALUE;
+
     private static final Duration REPLICA_TIMEOUT = Duration.ofMillis(500);
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
     private static final int MOST_PER_BATCH = 1_000;
@@ -36,6 +39,7 @@ public final class AcknowledgedCalls {
 
     private static final Pattern REDIRECT = Pattern.compile("(MOVED|ASK) (?:\\d+ )?(\\S+:\\d+)");
 
+    private final RedisScript countReplicas = RedisScript.load(AcknowledgedCalls.class, "count-replicas");
     private final RedisConnection redis;
     private final DirectAccess access;
     private final int replicas;
@@ -50,7 +54,7 @@ public final class AcknowledgedCalls {
     public record Result(List<Object> reply, Optional<String> unacknowledged) {}
 
     /**
-     * @param replicas how many replicas must acknowledge each script
+     * @param replicas how many replicas must acknowledge each script, or {@link #CONNECTED}
      * @throws io.coordkit.ConfigurationException if the client library cannot open separate connections
      */
     public AcknowledgedCalls(RedisConnection redis, int replicas) {
@@ -185,15 +189,17 @@ public final class AcknowledgedCalls {
         private CompletionStage<?> send(DirectConnection open, List<Call> batch) {
             List<CompletableFuture<List<Object>>> replies =
                     batch.stream().map(call -> call.send(open)).toList();
-            return SharedTimer.failAfter(
-                            DirectConnection.ANSWER_LIMIT,
-                            open.awaitReplicas(replicas, REPLICA_TIMEOUT).toCompletableFuture())
-                    .handle((count, failure) -> {
+            CompletionStage<Optional<String>> acknowledged = required(open, batch.get(0))
+                    .thenCompose(required -> open.awaitReplicas(required, REPLICA_TIMEOUT)
+                            .thenApply(count -> unacknowledged(count, required)));
+            return SharedTimer.failAfter(DirectConnection.ANSWER_LIMIT, acknowledged.toCompletableFuture())
+                    .handle((missing, failure) -> {
                         boolean intact = open.isIntact();
                         if (failure != null) { // for example, the server is silent or has become a replica
                             disconnect();
                         }
-                        Optional<String> unacknowledged = unacknowledged(count, failure);
+                        Optional<String> unacknowledged =
+                                failure == null ? missing : Optional.of(RedisFailure.reason(failure));
                         for (int i = 0; i < batch.size(); i++) {
                             if (intact) {
                                 finish(batch.get(i), replies.get(i), unacknowledged);
@@ -203,6 +209,17 @@ public final class AcknowledgedCalls {
                         }
                         return batch;
                     });
+        }
+
+        /** @param any a call of the batch, whose keys belong to this primary */
+        private CompletionStage<Integer> required(DirectConnection open, Call any) {
+            if (replicas != CONNECTED) {
+                return CompletableFuture.completedStage(replicas);
+            }
+            Call count = new Call(countReplicas, any.keys.subList(0, 1), List.of());
+            count.form = ScriptForm.TEXT;
+            count.asking = any.asking;
+            return count.send(open).thenApply(reply -> ((Number) reply.get(0)).intValue());
         }
 
         private void reconnect(Call call) {
@@ -254,13 +271,10 @@ public final class AcknowledgedCalls {
         }
     }
 
-    private Optional<String> unacknowledged(Long count, @Nullable Throwable failure) {
-        if (failure != null) {
-            return Optional.of(RedisFailure.reason(failure));
-        }
-        return count >= replicas
+    private static Optional<String> unacknowledged(long count, int required) {
+        return count >= required
                 ? Optional.empty()
-                : Optional.of(count + " of " + replicas + " required replicas answered within "
+                : Optional.of(count + " of " + required + " required replicas answered within "
                         + REPLICA_TIMEOUT.toMillis() + " ms");
     }
 
