@@ -93,7 +93,7 @@ class RedlockRestartTest {
             RedlockLockBackend backend, int node, RedlockKeys keys, String candidate, long value) {
         return backend.nodes()
                 .get(node)
-                .vote(keys, candidate, value, Long.toString(TTL.toMillis()))
+                .vote(keys, candidate, value, Long.toString(TTL.toMillis()), false)
                 .handle((reply, failure) ->
                         reply == null ? new NodeAnswer.Absent(String.valueOf(failure)) : NodeAnswer.of(reply))
                 .join();

@@ -50,7 +50,8 @@ class RedlockVoteTest {
     }
 
     private static NodeAnswer vote(String name, String candidate, long value) throws Exception {
-        return NodeAnswer.of(answer(backend.nodes().get(0).vote(RedlockKeys.of(name), candidate, value, "60000")));
+        return NodeAnswer.of(
+                answer(backend.nodes().get(0).vote(RedlockKeys.of(name), candidate, value, "60000", false)));
     }
 
     private static List<Object> answer(CompletableFuture<List<Object>> call) throws Exception {
@@ -89,7 +90,7 @@ class RedlockVoteTest {
     void lateCopyOfProposal_doesNotShortenLease() throws Exception {
         RedlockNode node = backend.nodes().get(0);
         RedlockKeys keys = RedlockKeys.of("late");
-        answer(node.vote(keys, "a:1", 100, "3600000"));
+        answer(node.vote(keys, "a:1", 100, "3600000", false));
         assertThat(vote("late", "a:1", 100)).isEqualTo(new NodeAnswer.Voted());
         assertThat(Long.parseLong(nodes.server(0).command("PTTL", keys.lock()))).isGreaterThan(1_000_000);
         answer(node.abandon(keys, "a:1"));
@@ -101,7 +102,7 @@ class RedlockVoteTest {
         long since = System.currentTimeMillis() + 3_600_000;
         nodes.server(0).command("HSET", RedlockKeys.MARKER, "since", Long.toString(since));
         List<Object> refusal =
-                answer(backend.nodes().get(0).vote(RedlockKeys.of("ahead"), "a:1", backend.proposal(), "60000"));
+                answer(backend.nodes().get(0).vote(RedlockKeys.of("ahead"), "a:1", backend.proposal(), "60000", false));
         nodes.declareReady(0);
         assertThat(refusal.get(0)).isEqualTo(3L);
         assertThat(Long.parseLong(refusal.get(1).toString()))
@@ -296,8 +297,8 @@ class RedlockVoteTest {
     @Test
     void splitVote_isResolved() throws Exception {
         RedlockKeys keys = RedlockKeys.of("split");
-        answer(backend.nodes().get(0).vote(keys, "x:1", 1, "60000"));
-        answer(backend.nodes().get(1).vote(keys, "y:1", 2, "60000"));
+        answer(backend.nodes().get(0).vote(keys, "x:1", 1, "60000", false));
+        answer(backend.nodes().get(1).vote(keys, "y:1", 2, "60000", false));
         try (LockClient client = nodes.openClient()) {
             CompletableFuture<Hold> waiting = client.mutex("split").acquireAsync(MAX_WAIT);
             answer(backend.nodes().get(1).withdraw(keys, "y:1 2")); // a withdrawal wakes no waiter

@@ -106,7 +106,11 @@ final class Admission {
      * and then nothing says that the lock is busy.
      */
     boolean hasRival(LockDriver lock) {
-        return lock.id().kind() != LockId.Kind.READ || admitted.size() > unanswered.size();
+        return lock.id().kind() != LockId.Kind.READ || isAnyQueued();
+    }
+
+    boolean isAnyQueued() {
+        return admitted.size() > unanswered.size();
     }
 
     Collection<LockDriver> heldBack() {

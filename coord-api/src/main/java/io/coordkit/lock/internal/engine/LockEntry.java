@@ -38,6 +38,9 @@ final class LockEntry {
     /** Who has got the mutex from the store last, until its release. */
     private @Nullable Holder holder;
 
+    /** When the store has last answered a request, in monotonic nanoseconds. */
+    private @Nullable Long answeredAt;
+
     private boolean admitting;
     private boolean retired;
 
@@ -104,6 +107,7 @@ final class LockEntry {
     void queued(LockDriver lock) {
         synchronized (this) {
             admission.queued(lock);
+            answeredAt = client.timing.now();
         }
         refuseImpatient();
         admitOthers(true);
@@ -114,6 +118,7 @@ final class LockEntry {
         Holder last;
         synchronized (this) {
             admission.leave(lock);
+            answeredAt = client.timing.now();
             last = holder;
             holder = key.readWrite() ? null : new Holder(lock, ownership);
         }
@@ -202,6 +207,12 @@ final class LockEntry {
         return admission.hasRival(lock);
     }
 
+    /** Whether this client's other requests show that the lock is busy, even if this driver has no answer yet. */
+    private synchronized boolean isKnownBusy(LockDriver lock, Waiter waiter) {
+        boolean answeredMeanwhile = answeredAt != null && answeredAt - waiter.startedAt() > 0;
+        return admission.hasRival(lock) && (holder != null || admission.isAnyQueued() || answeredMeanwhile);
+    }
+
     /** Returns why the lock is not known to be busy for a waiter that is held back. */
     private Optional<Outage> outageOf(LockDriver lock, LockDriver ahead) {
         return ahead.compute(state -> Optional.ofNullable(state.outage()))
@@ -221,6 +232,9 @@ final class LockEntry {
     void timeOut(LockDriver lock, Waiter waiter) {
         LockDriver ahead = ahead(lock);
         if (ahead == null) {
+            if (isKnownBusy(lock, waiter)) {
+                lock.update(LockState::storeAnswers);
+            }
             lock.update(state -> state.timeOut(waiter));
         } else {
             Outage outage = outageOf(lock, ahead).orElse(null);

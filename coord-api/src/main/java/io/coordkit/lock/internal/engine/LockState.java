@@ -406,7 +406,11 @@ final class LockState {
 
     /** Notes that the store has just answered another request of this client; see {@link #requestAgain}. */
     void storeAnswers() {
-        storeAnswers = true;
+        if (next == null) {
+            storeAnswers = true;
+        } else {
+            next.failures().storeAnswers();
+        }
     }
 
     private void advance() {
@@ -435,7 +439,7 @@ final class LockState {
                 new LockRequest(timing, effects, store, policy.id().firstHandOver());
         next = request;
         if (storeAnswers) {
-            request.failures().clear();
+            request.failures().storeAnswers();
             storeAnswers = false;
         }
         send(request);

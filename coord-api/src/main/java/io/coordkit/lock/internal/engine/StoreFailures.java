@@ -21,6 +21,11 @@ final class StoreFailures {
         count = 0;
     }
 
+    /** Notes that the store has answered another request, so that a missing first answer is no outage. */
+    void storeAnswers() {
+        everAnswered = true;
+    }
+
     void add(Throwable failure) {
         last = unwrap(failure);
         count++;
