@@ -25,7 +25,7 @@ class LazyBackendTest {
     private static final ThreadLocal<String> TENANT = new InheritableThreadLocal<>();
 
     private static LockClient client(LockBackend backend) {
-        return new BackendLockClient(backend, LockOptions.DEFAULTS, LockRuntime.standard(CoordObserver.NONE));
+        return new BackendLockClient(backend, LockOptions.DEFAULTS, 8, LockRuntime.standard(CoordObserver.NONE));
     }
 
     /** The application's class loader finds the modules. A lock request can come from a thread with another one. */

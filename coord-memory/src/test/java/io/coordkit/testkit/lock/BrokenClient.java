@@ -19,7 +19,6 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.function.UnaryOperator;
 
@@ -27,7 +26,6 @@ import java.util.function.UnaryOperator;
 final class BrokenClient implements LockClient {
     private final LockClient client;
     private final LockFault fault;
-    private final AtomicInteger leases = new AtomicInteger();
 
     BrokenClient(LockClient client, LockFault fault) {
         this.client = client;
@@ -64,18 +62,7 @@ final class BrokenClient implements LockClient {
             });
         }
         if (fault == LockFault.L86_EACH_WAITER_TRIES_THE_STORE_FIRST) {
-            return WrappedSides.of(client.readWrite(name), side -> new BrokenMutex(side, this::face) {
-                @Override
-                public CompletableFuture<Hold> acquireAsync(Duration wait) {
-                    try {
-                        return side.tryAcquire()
-                                .map(CompletableFuture::completedFuture)
-                                .orElseGet(() -> side.acquireAsync(wait));
-                    } catch (InterruptedException e) {
-                        return CompletableFuture.failedFuture(e);
-                    }
-                }
-            });
+            return WrappedSides.of(client.readWrite(name), this::tryingFirst);
         }
         boolean apart = fault == LockFault.L77_EACH_CLIENT_HAS_ITS_OWN_READ_WRITE_LOCK;
         return client.readWrite(apart ? name + System.identityHashCode(this) : name);
@@ -236,8 +223,8 @@ final class BrokenClient implements LockClient {
 
         @Override
         public Mutex withLease(Duration atLeast, Duration atMost) {
-            if (fault == LockFault.L83_EACH_LEASE_HAS_A_QUEUE_OF_ITS_OWN && atMost.equals(LockContract.LONG_TTL)) {
-                return new BrokenMutex(mutex.withLease(atLeast, atMost.plusNanos(leases.incrementAndGet())), face);
+            if (fault == LockFault.L83_EACH_LEASED_WAITER_TRIES_THE_STORE_FIRST) {
+                return tryingFirst(mutex.withLease(atLeast, atMost));
             }
             boolean forced = fault == LockFault.L67_A_LEASE_IS_FORCED_INTO_ITS_RANGE;
             return new BrokenMutex(
@@ -249,6 +236,21 @@ final class BrokenClient implements LockClient {
         public Lock asLock() {
             return new BrokenLock(mutex, fault);
         }
+    }
+
+    private Mutex tryingFirst(Mutex lock) {
+        return new BrokenMutex(lock, this::face) {
+            @Override
+            public CompletableFuture<Hold> acquireAsync(Duration wait) {
+                try {
+                    return lock.tryAcquire()
+                            .map(CompletableFuture::completedFuture)
+                            .orElseGet(() -> lock.acquireAsync(wait));
+                } catch (InterruptedException e) {
+                    return CompletableFuture.failedFuture(e);
+                }
+            }
+        };
     }
 
     private Hold face(Hold hold) {

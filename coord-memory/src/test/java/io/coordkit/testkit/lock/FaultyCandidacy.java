@@ -10,6 +10,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * A correct lock request that is made to break one rule. Its store answers at once, and may wake requests during the
@@ -64,6 +65,15 @@ final class FaultyCandidacy implements Candidacy {
 
     @Override
     public CompletionStage<Answer> request() {
+        return request(inner::request);
+    }
+
+    @Override
+    public CompletionStage<Answer> requestOnce() {
+        return request(fault == LockFault.L90_A_REFUSED_TRY_STAYS_QUEUED ? inner::request : inner::requestOnce);
+    }
+
+    private CompletionStage<Answer> request(Supplier<CompletionStage<Answer>> call) {
         synchronized (lock) {
             lock.requests++;
             long rest = lock.freeAt - System.nanoTime();
@@ -74,7 +84,7 @@ final class FaultyCandidacy implements Candidacy {
             if (reserved > 0) {
                 return CompletableFuture.completedStage(new Answer.Pending(Duration.ofNanos(reserved)));
             }
-            return inner.request()
+            return call.get()
                     .exceptionallyCompose(failure -> fault == LockFault.L30_A_FAILURE_ENDS_THE_ASKING
                             ? CompletableFuture.completedStage(new Answer.Pending(Duration.ofDays(1)))
                             : CompletableFuture.failedStage(failure))
@@ -113,8 +123,10 @@ final class FaultyCandidacy implements Candidacy {
         List<FaultyCandidacy> before = List.copyOf(lock.waiting);
         if (!before.contains(this)) {
             lock.waiting.add(this);
-            if (fault == LockFault.L33_LAST_COME_FIRST_SERVED) {
+            if (fault == LockFault.L33_LAST_COME_FIRST_SERVED || fault == LockFault.L88_NEWCOMERS_OVERTAKE) {
                 before.forEach(FaultyCandidacy::queueAgain);
+            } else if (fault == LockFault.L87_SHORT_LEASES_OVERTAKE) {
+                before.stream().filter(other -> other.ttl.compareTo(ttl) > 0).forEach(FaultyCandidacy::queueAgain);
             }
         }
         if (fault == LockFault.L22_THE_SHORTEST_TTL_ENDS_THE_QUEUE) {

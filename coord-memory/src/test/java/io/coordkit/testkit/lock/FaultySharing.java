@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.Supplier;
 
 /** Correct read-write locks that are made to break a rule. */
 final class FaultySharing implements ReadWriteBackend {
@@ -59,15 +60,24 @@ final class FaultySharing implements ReadWriteBackend {
 
         @Override
         public CompletionStage<Answer> request() {
+            return request(inner::request);
+        }
+
+        @Override
+        public CompletionStage<Answer> requestOnce() {
+            return request(inner::requestOnce);
+        }
+
+        private CompletionStage<Answer> request(Supplier<CompletionStage<Answer>> call) {
             synchronized (lock) {
                 if (fault == LockFault.L52_READERS_OVERTAKE_WRITERS && reads) {
                     List<Request> writers = List.copyOf(lock.waitingWriters);
                     writers.forEach(writer -> writer.inner.abandon());
-                    CompletionStage<Answer> answer = inner.request();
+                    CompletionStage<Answer> answer = call.get();
                     writers.forEach(writer -> writer.inner.request());
                     return answer;
                 }
-                return inner.request().thenApply(this::answered);
+                return call.get().thenApply(this::answered);
             }
         }
 

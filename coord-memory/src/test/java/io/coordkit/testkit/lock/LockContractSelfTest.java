@@ -106,6 +106,7 @@ class LockContractSelfTest {
             return switch (fault) {
                 case L26_HAND_OVER_HAS_NO_BOUND -> options.withHandOvers(1023);
                 case L33_FAIR_IS_NOT_REFUSED -> options.withFair(false);
+                case L89_EACH_LEASED_WAITER_HAS_A_REQUEST -> options.withFair(true);
                 default -> options;
             };
         }
@@ -154,6 +155,17 @@ class LockContractSelfTest {
                     }
                 }
             });
+        }
+
+        /** Most other faults would also keep some caller from its turn. */
+        @Override
+        protected boolean takesTurns() {
+            return fault == LockFault.NONE || Set.of("L87", "L88", "L90").contains(fault.rule());
+        }
+
+        @Override
+        protected boolean queuesInOrder() {
+            return takesTurns();
         }
 
         @Override

@@ -15,6 +15,16 @@ class MemoryLockContractTest extends LockBackendContract {
     }
 
     @Override
+    protected boolean takesTurns() {
+        return true;
+    }
+
+    @Override
+    protected boolean queuesInOrder() {
+        return true;
+    }
+
+    @Override
     protected void loseFromStore(String name) {
         store.forget(name);
     }

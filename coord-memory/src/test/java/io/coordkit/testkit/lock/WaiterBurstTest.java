@@ -1,11 +1,13 @@
 package io.coordkit.testkit.lock;
 
 import static java.time.Duration.ofHours;
+import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.config.Settings;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
@@ -15,11 +17,15 @@ import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.lock.Locks;
 import io.coordkit.lock.Mutex;
 import io.coordkit.lock.memory.MemoryLocks;
+import io.coordkit.observe.CoordEvent;
+import io.coordkit.observe.CoordEvent.LockNotAcquired;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.testkit.time.ManualScheduler;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
@@ -35,9 +41,10 @@ class WaiterBurstTest {
     private final ManualScheduler time = new ManualScheduler();
     private final MemoryLocks store = MemoryLocks.under(time);
     private final DelegatingBackend wire = new DelegatingBackend(store.backend());
+    private final List<Thread> refusers = new CopyOnWriteArrayList<>();
     private final LockClient other = store.connect();
     private final LockClient client = Locks.on(
-            wire, LockOptions.DEFAULTS, new LockRuntime(time, Executors.newSingleThreadExecutor(), CoordObserver.NONE));
+            wire, LockOptions.DEFAULTS, new LockRuntime(time, Executors.newSingleThreadExecutor(), this::noteRefusal));
     private final Mutex job = client.mutex("job").withLease(ofMinutes(1));
     private final Mutex reader = client.readWrite("job").read();
 
@@ -45,6 +52,12 @@ class WaiterBurstTest {
     void close() {
         client.close();
         other.close();
+    }
+
+    private void noteRefusal(CoordEvent event) {
+        if (event instanceof LockNotAcquired) {
+            refusers.add(Thread.currentThread());
+        }
     }
 
     private static List<CompletableFuture<Hold>> waiters(int count, Mutex lock) {
@@ -75,7 +88,7 @@ class WaiterBurstTest {
     }
 
     @Test
-    void firstWaiterThatLeaves_leavesItsPositionToTheNext() {
+    void firstWaiterThatLeaves_costsTheNextOneNoPosition() {
         Hold holder = now(other.mutex("job").acquireAsync(WAIT));
         List<CompletableFuture<Hold>> all = waiters(2, job);
         CompletableFuture<Hold> later = other.mutex("job").withLease(WAIT).acquireAsync(WAIT);
@@ -132,11 +145,98 @@ class WaiterBurstTest {
     }
 
     @Test
+    void waitThatEndsBeforeItsOwnAnswer_findsTheLockBusy_ifAnEarlierWaiterIsQueued() {
+        now(other.mutex("job").acquireAsync(WAIT));
+        waiters(1, job);
+        wire.holdAnswers();
+
+        CompletableFuture<Hold> brief = job.acquireAsync(ofMillis(5));
+        CompletableFuture<Hold> patient = job.acquireAsync(ofSeconds(1));
+        time.advance(ofSeconds(1));
+        wire.releaseAnswers();
+
+        assertThatThrownBy(() -> now(brief)).hasCauseInstanceOf(LockTimeoutException.class);
+        assertThatThrownBy(() -> now(patient)).hasCauseInstanceOf(LockUnreachableException.class);
+    }
+
+    @Test
     void closedClient_releasesItsLease_andTheRequestBehindIt() throws Exception {
         List<CompletableFuture<Hold>> all = queued(3);
         client.close();
         assertThatThrownBy(() -> now(all.get(2))).hasMessageContaining("closed");
         assertThat(other.mutex("job").tryAcquire()).isPresent();
+    }
+
+    @Test
+    void waitersThatCameDuringAHold_enterAtItsRelease_butNotAtAHandOver() {
+        Mutex plain = client.mutex("job");
+        Hold first = now(plain.acquireAsync(WAIT));
+        CompletableFuture<Hold> second = plain.acquireAsync(WAIT);
+        List<CompletableFuture<Hold>> leased = waiters(10, job);
+
+        first.close();
+        assertThat(wire.requests()).as("the grant, and one waiter").isEqualTo(2);
+        now(second).close();
+
+        assertThat(wire.requests()).isEqualTo(1 + 8);
+        leased.forEach(each -> now(each).close());
+    }
+
+    @Test
+    void callerOfAnotherClient_waitsOnlyForTheAdmittedLeases() {
+        Hold holder = now(other.mutex("job").acquireAsync(WAIT));
+        List<CompletableFuture<Hold>> burst = waiters(100, job);
+        CompletableFuture<Hold> later = other.mutex("job").withLease(WAIT).acquireAsync(WAIT);
+
+        holder.close();
+        burst.subList(0, 8).forEach(each -> now(each).close());
+
+        assertThat(now(later).isHeld()).isTrue();
+    }
+
+    @Test
+    void setting_changesTheNumberOfRequests() throws Exception {
+        Settings settings = new Settings("", Map.of("leased-requests", "3"));
+        try (LockClient holder = Locks.open("memory:leased-requests");
+                LockClient limited = Locks.open("memory:leased-requests", settings, CoordObserver.NONE)) {
+            now(holder.mutex("job").acquireAsync(WAIT));
+            waiters(10, limited.mutex("job").withLease(WAIT));
+
+            assertThat(holder.admin().inspect("job").orElseThrow().waiters()).isEqualTo(3);
+        }
+    }
+
+    @Test
+    void shortWaitBehindAnUnansweredRequest_endsWithThatAnswer() throws Exception {
+        now(job.acquireAsync(WAIT));
+        wire.holdAnswers();
+        waiters(1, job);
+        FutureTask<Boolean> attempt = new FutureTask<>(() -> job.asLock().tryLock(1, TimeUnit.NANOSECONDS));
+        Thread thread = new Thread(attempt);
+        thread.start();
+        while (thread.getState() != Thread.State.TIMED_WAITING && !attempt.isDone()) {
+            Thread.onSpinWait();
+        }
+
+        wire.releaseAnswers();
+
+        assertThat(attempt.get()).isFalse();
+        assertThat(refusers).as("who has ended the wait").containsExactly(Thread.currentThread());
+    }
+
+    @Test
+    void readerBehindUnansweredReaders_isNotToldThatTheLockIsBusy() {
+        wire.holdAnswers();
+        List<CompletableFuture<Hold>> first = waiters(MOST_IN_STORE, reader);
+        waiters(MOST_IN_STORE, reader);
+        CompletableFuture<Hold> last = reader.acquireAsync(ofMillis(50));
+        wire.releaseEarlierAnswers();
+        first.forEach(WaiterBurstTest::now);
+
+        time.advance(ofMillis(50));
+
+        assertThatThrownBy(() -> now(last)).hasCauseInstanceOf(LockUnreachableException.class);
+        wire.releaseAnswers();
     }
 
     @Test

@@ -26,6 +26,7 @@ final class DelegatingBackend implements LockBackend {
     private final LockBackend backend;
     private final AtomicInteger renewals = new AtomicInteger();
     private final AtomicInteger requests = new AtomicInteger();
+    private final AtomicInteger unanswered = new AtomicInteger();
     private volatile boolean renewalsCut;
     private volatile boolean allCut;
     private volatile boolean throwing;
@@ -107,6 +108,13 @@ final class DelegatingBackend implements LockBackend {
         answersHeld.complete(null);
     }
 
+    /** Delivers the answers that were held back, and holds back those to later calls. */
+    void releaseEarlierAnswers() {
+        CompletableFuture<Void> earlier = answersHeld;
+        holdAnswers();
+        earlier.complete(null);
+    }
+
     /** How many renewals were requested. A call that renews several locks counts once for each lock. */
     int renewals() {
         return renewals.get();
@@ -115,6 +123,16 @@ final class DelegatingBackend implements LockBackend {
     /** How many lock requests were created. A request that is repeated counts once. */
     int requests() {
         return requests.get();
+    }
+
+    /** Whether the store has answered all lock requests and releases. */
+    boolean isIdle() {
+        return unanswered.get() == 0;
+    }
+
+    private <T> CompletionStage<T> counted(CompletionStage<T> call) {
+        unanswered.incrementAndGet();
+        return call.whenComplete((answer, failure) -> unanswered.decrementAndGet());
     }
 
     @Override
@@ -204,7 +222,7 @@ final class DelegatingBackend implements LockBackend {
                 return noAnswer();
             }
             boolean lost = losesReply();
-            return question.get()
+            return counted(question.get())
                     .thenCombine(answersHeld, (answer, arrived) -> answer)
                     .thenCompose(answer -> delayed(answer))
                     .thenCompose(answer -> lost ? noAnswer() : CompletableFuture.completedStage(answer))
@@ -250,7 +268,7 @@ final class DelegatingBackend implements LockBackend {
         @Override
         public CompletionStage<Void> abandon() {
             throwIfThrowing();
-            return allCut ? noAnswer() : onAbandon.apply(candidacy.abandon());
+            return allCut ? noAnswer() : onAbandon.apply(counted(candidacy.abandon()));
         }
     }
 }

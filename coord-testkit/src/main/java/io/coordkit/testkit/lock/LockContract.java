@@ -91,6 +91,19 @@ abstract class LockContract {
         return true;
     }
 
+    /**
+     * Whether no kind of caller starves another one in its own client, and refused tries keep nobody from a free lock.
+     * Override this method to promise the rules L87 and L90.
+     */
+    protected boolean takesTurns() {
+        return false;
+    }
+
+    /** Whether the waiters of all clients get a mutex in the order of their arrival. Override this to promise L88. */
+    protected boolean queuesInOrder() {
+        return false;
+    }
+
     /** How many locks one client holds in rule L27. */
     protected int manyNames() {
         return 2_000;

@@ -42,6 +42,16 @@ class EtcdClusterContractTest extends LockBackendContract {
     }
 
     @Override
+    protected boolean takesTurns() {
+        return true;
+    }
+
+    @Override
+    protected boolean queuesInOrder() {
+        return true;
+    }
+
+    @Override
     protected void loseFromStore(String name) {
         inspector.delete(EtcdLayout.DEFAULT.mutexPrefix(name));
         inspector.delete(EtcdLayout.DEFAULT.sharedPrefix(name));

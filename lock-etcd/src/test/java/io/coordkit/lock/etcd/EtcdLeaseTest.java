@@ -4,12 +4,14 @@ import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.config.Settings;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.LockBackend;
+import io.coordkit.lock.spi.Renewal;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.EtcdServer;
@@ -120,6 +122,30 @@ class EtcdLeaseTest {
             holds.forEach(Hold::check);
             theirs.close();
             waiting.get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS).close();
+        }
+    }
+
+    @Test
+    void ttlsOfOneSecond_shareALease_andEachKeepsItsOwnValidity() throws Exception {
+        Set<Long> before = inspector.leasesInUse();
+        try (LockBackend backend =
+                Patiently.open(() -> EtcdLockBackend.connect("etcd://" + server.address(), Settings.NONE))) {
+            for (int millis : List.of(59_001, 59_500)) {
+                Duration ttl = Duration.ofMillis(millis);
+                Candidacy request = backend.stand("computed:" + millis, ttl, () -> {});
+                Answer.Granted granted =
+                        (Answer.Granted) request.request().toCompletableFuture().get();
+                Renewal.Extended renewed = (Renewal.Extended) backend.renew(List.of(request))
+                        .get(0)
+                        .toCompletableFuture()
+                        .get();
+                assertThat(List.of(granted.validFor(), renewed.validFor())).allMatch(time -> time.compareTo(ttl) <= 0);
+            }
+            assertThat(inspector.leasesInUse())
+                    .filteredOn(lease -> !before.contains(lease))
+                    .hasSize(1);
+        } finally {
+            inspector.delete("ck/l/14/computed:");
         }
     }
 

@@ -51,7 +51,8 @@ class RedisHandOverTest {
     @AfterEach
     void close() {
         backend.close();
-        server.command("DEL", key, RedisKeys.of(name).queue());
+        server.command(
+                "DEL", key, RedisKeys.of(name).queue(), RedisKeys.of(name).arrivals());
     }
 
     private void awaitWakeUp() throws InterruptedException {

@@ -26,6 +26,16 @@ class RedisSentinelContractTest extends LockBackendContract {
     }
 
     @Override
+    protected boolean takesTurns() {
+        return true;
+    }
+
+    @Override
+    protected boolean queuesInOrder() {
+        return true;
+    }
+
+    @Override
     protected void loseFromStore(String name) {
         RedisLockContractTest.lose(Servers.shared().redisSentinels().primary(), name);
     }

@@ -99,6 +99,20 @@ abstract class ReplicaAcksCases {
     }
 
     @Test
+    void connected_waitsForAPausedReplica_butNotForOneThatHasLeft() throws Exception {
+        Mutex mutex = bySettings(Map.of("replica-acks", "connected")).mutex("a");
+        Hold hold = mutex.acquire(MAX_WAIT);
+        assertThat(replica.command("EXISTS", RedisKeys.of("a").lock())).isEqualTo("1");
+        hold.closeAndWait(MAX_WAIT);
+
+        replica.pause();
+        assertThatThrownBy(mutex::tryAcquire).isInstanceOf(LockUnreachableException.class);
+
+        primary.command("CLIENT", "KILL", "TYPE", "replica");
+        assertThat(mutex.acquire(MAX_WAIT).isHeld()).isTrue();
+    }
+
+    @Test
     void argument_worksByUriAndOnAClientOfTheApplication_andAWaiterOutlastsThePause() throws Exception {
         Application application = closing(application(RedisAddress.parse(primary.uri())));
         List<LockClient> clients = List.of(

@@ -31,6 +31,11 @@ abstract class RedlockContract extends LockBackendContract {
     }
 
     @Override
+    protected boolean takesTurns() {
+        return true;
+    }
+
+    @Override
     protected void loseFromStore(String name) {
         nodes().loseLock(name);
     }

@@ -34,6 +34,11 @@ class H2LockContractTest extends LockBackendContract {
     }
 
     @Override
+    protected boolean takesTurns() {
+        return true;
+    }
+
+    @Override
     protected void loseFromStore(String name) {
         DATABASE.delete(name);
     }

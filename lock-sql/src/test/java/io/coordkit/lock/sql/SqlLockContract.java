@@ -34,6 +34,16 @@ abstract class SqlLockContract extends LockBackendContract {
     }
 
     @Override
+    protected boolean takesTurns() {
+        return true;
+    }
+
+    @Override
+    protected boolean queuesInOrder() {
+        return queuesWaiters();
+    }
+
+    @Override
     protected void loseFromStore(String name) {
         database.delete(name);
     }

@@ -42,6 +42,16 @@ class ZooKeeperEnsembleContractTest extends LockBackendContract {
     }
 
     @Override
+    protected boolean takesTurns() {
+        return true;
+    }
+
+    @Override
+    protected boolean queuesInOrder() {
+        return true;
+    }
+
+    @Override
     protected void loseFromStore(String name) {
         Nodes.deleteHolder(admin, name);
     }

@@ -65,6 +65,16 @@ class ZooKeeperLockContractTest extends LockBackendContract {
     }
 
     @Override
+    protected boolean takesTurns() {
+        return true;
+    }
+
+    @Override
+    protected boolean queuesInOrder() {
+        return true;
+    }
+
+    @Override
     protected void loseFromStore(String name) {
         Nodes.deleteHolder(admin, name);
     }

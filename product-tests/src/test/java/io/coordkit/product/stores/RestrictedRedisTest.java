@@ -154,7 +154,14 @@ class RestrictedRedisTest {
         String uri = oneServer();
         admit(servers, "-hset resetkeys ~ck:{*}:[lq]:a ~ck:{*}:h");
         try (LockClient limited = locks(uri)) {
-            Hold held = limited.mutex("a").acquire(WAIT);
+            Hold first = limited.mutex("a").acquire(WAIT);
+            var waiter = limited.mutex("a").withLease(WAIT).acquireAsync(WAIT);
+            Patiently.await(
+                    "the waiter",
+                    WAIT,
+                    () -> !servers.get(0).command("KEYS", "*:q:a").isBlank());
+            first.close();
+            Hold held = waiter.get();
             admit(servers, "-@write");
             try (LockClient readOnly = locks(uri)) {
                 assertThat(readOnly.admin().inspect("a")).isPresent();
