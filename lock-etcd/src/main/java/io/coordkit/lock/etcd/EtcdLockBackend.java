@@ -8,12 +8,14 @@ import io.coordkit.etcd.internal.EtcdVersion;
 import io.coordkit.internal.classpath.VersionConflict;
 import io.coordkit.lock.LockGuarantee;
 import io.coordkit.lock.LockGuarantees;
-import io.coordkit.lock.internal.RecentRefusals;
+import io.coordkit.lock.etcd.EtcdRequest.Rivals;
+import io.coordkit.lock.internal.TryGate;
 import io.coordkit.lock.spi.AdminBackend;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.ClientNames;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.ReadWriteBackend;
+import io.coordkit.lock.spi.ReadWriteBackend.Access;
 import io.coordkit.lock.spi.Renewal;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.options.GetOption;
@@ -62,7 +64,7 @@ final class EtcdLockBackend implements LockBackend {
     private final Runnable onClose;
     private final LongSupplier ticker;
     private final EtcdRenewals renewals;
-    private final RecentRefusals refusals;
+    private final TryGate tries;
     private final Map<Duration, EtcdSession> open = new ConcurrentHashMap<>();
     private final Set<EtcdSession> sessions = ConcurrentHashMap.newKeySet();
     private final Set<EtcdRequest> requests = ConcurrentHashMap.newKeySet();
@@ -72,7 +74,7 @@ final class EtcdLockBackend implements LockBackend {
         this.transactions = new EtcdTransactions(client.getKVClient(), layout, ClientNames.next());
         this.onClose = onClose;
         this.ticker = ticker;
-        this.refusals = new RecentRefusals(ticker);
+        this.tries = new TryGate(ticker);
         this.renewals = new EtcdRenewals(transactions);
     }
 
@@ -128,7 +130,7 @@ final class EtcdLockBackend implements LockBackend {
     public Candidacy stand(String name, Duration ttl, Runnable wake) {
         return request(
                 name,
-                transactions.layout().mutexPrefix(name),
+                new Rivals(transactions.layout().mutexPrefix(name), true),
                 ttl,
                 wake,
                 session -> new MutexProtocol(transactions, session, name));
@@ -138,7 +140,7 @@ final class EtcdLockBackend implements LockBackend {
     public Optional<ReadWriteBackend> readWrite() {
         return Optional.of((name, access, ttl, wake) -> request(
                 name,
-                transactions.layout().rivalsPrefix(name, access),
+                new Rivals(transactions.layout().rivalsPrefix(name, access), access == Access.WRITE),
                 ttl,
                 wake,
                 session -> new ReadWriteProtocol(transactions, session, name, access)));
@@ -150,7 +152,7 @@ final class EtcdLockBackend implements LockBackend {
     }
 
     private EtcdRequest request(
-            String name, String rivals, Duration ttl, Runnable wake, Function<EtcdSession, QueueProtocol> protocol) {
+            String name, Rivals rivals, Duration ttl, Runnable wake, Function<EtcdSession, QueueProtocol> protocol) {
         return new EtcdRequest(this, name, rivals, ttl, client.getWatchClient(), wake, protocol);
     }
 
@@ -158,8 +160,8 @@ final class EtcdLockBackend implements LockBackend {
         return ticker.getAsLong();
     }
 
-    RecentRefusals refusals() {
-        return refusals;
+    TryGate tries() {
+        return tries;
     }
 
     /** Reads whether a request has a key with this prefix. */

@@ -27,7 +27,7 @@ final class EtcdRequest implements Candidacy {
 
     private final EtcdLockBackend backend;
     private final String name;
-    private final String rivals;
+    private final Rivals rivals;
     private final Duration ttl;
     private final Runnable wake;
     private final EtcdWatch watch;
@@ -40,13 +40,17 @@ final class EtcdRequest implements Candidacy {
     private volatile long keptUntil;
 
     /**
-     * @param rivals the prefix of the keys that a new entry must wait for
-     * @param protocol creates the protocol of a new entry that belongs to a session's lease
+     * The keys that a new entry must wait for.
+     *
+     * @param exclusive false for a reader, whose key is not among them
      */
+    record Rivals(String prefix, boolean exclusive) {}
+
+    /** @param protocol creates the protocol of a new entry that belongs to a session's lease */
     EtcdRequest(
             EtcdLockBackend backend,
             String name,
-            String rivals,
+            Rivals rivals,
             Duration ttl,
             Watch watches,
             Runnable wake,
@@ -90,7 +94,12 @@ final class EtcdRequest implements Candidacy {
     @Override
     public CompletionStage<Answer> requestOnce() {
         return entry.get() == null
-                ? backend.refusals().requestOnce(rivals, () -> backend.isRequested(this, rivals), this::request)
+                ? backend.tries()
+                        .requestOnce(
+                                rivals,
+                                rivals.exclusive(),
+                                () -> backend.isRequested(this, rivals.prefix()),
+                                this::request)
                 : request();
     }
 

@@ -6,7 +6,7 @@ import io.coordkit.internal.concurrent.CallTimeouts;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.lock.LockGuarantee;
 import io.coordkit.lock.LockGuarantees;
-import io.coordkit.lock.internal.RecentRefusals;
+import io.coordkit.lock.internal.TryGate;
 import io.coordkit.lock.spi.AdminBackend;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.ClientNames;
@@ -68,7 +68,7 @@ final class ZooKeeperLockBackend implements LockBackend {
     private final CallTimeouts timeouts = new CallTimeouts(CALL_TIMEOUT);
     private final CallTimeouts renewalTimeouts;
     private final FreeQueues free = new FreeQueues();
-    private final RecentRefusals refusals = new RecentRefusals(timer::nanoTime);
+    private final TryGate tries = new TryGate(timer::nanoTime);
     private final AtomicLong candidates = new AtomicLong();
     private final Set<QueueEntry> entries = ConcurrentHashMap.newKeySet();
     private final OverdueEntries overdue = new OverdueEntries(timer, entries);
@@ -190,8 +190,8 @@ final class ZooKeeperLockBackend implements LockBackend {
         return timer;
     }
 
-    RecentRefusals refusals() {
-        return refusals;
+    TryGate tries() {
+        return tries;
     }
 
     NodeRemovals removals() {

@@ -54,7 +54,9 @@ final class ZooKeeperRequest implements Candidacy {
 
     @Override
     public CompletionStage<Answer> requestOnce() {
-        return entry == null ? backend.refusals().requestOnce(rivals, this::isTaken, this::request) : request();
+        return entry == null
+                ? backend.tries().requestOnce(rivals, !rivals.onlyWriters(), this::isTaken, this::request)
+                : request();
     }
 
     private CompletionStage<Boolean> isTaken() {
