@@ -68,6 +68,7 @@ class RedisChannelRightsTest {
         String queue = "shop:" + RedisKeys.of("c").queue();
         var unused = holder.mutex("c").acquire(SOON);
         server.command("ZADD", queue, Long.toString(System.currentTimeMillis() + 600_000), "another:1");
+        server.command("PEXPIRE", queue, "600000");
         assertThat(waiter.admin().forceReleaseImmediately("c", "test")).isPresent();
         assertThat(waiter.admin().inspect("c")).isEmpty();
         assertThat(server.command("ZRANGE", queue, "0", "-1")).contains("another:1");

@@ -9,6 +9,8 @@ import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.LockRuntime;
 import io.coordkit.lock.Locks;
+import io.coordkit.lock.spi.Answer;
+import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.redis.internal.TlsProbe;
 import io.coordkit.testkit.Patiently;
@@ -54,7 +56,7 @@ class RedlockVoteTest {
                 answer(backend.nodes().get(0).vote(RedlockKeys.of(name), candidate, value, "60000", false)));
     }
 
-    private static List<Object> answer(CompletableFuture<List<Object>> call) throws Exception {
+    private static <T> T answer(CompletableFuture<T> call) throws Exception {
         return call.get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
     }
 
@@ -292,6 +294,22 @@ class RedlockVoteTest {
     private static boolean onlyMarks(TestNodes three, int node) {
         List<String> keys = three.server(node).command("KEYS", "*").lines().toList();
         return keys.size() <= 257 && keys.stream().allMatch(key -> key.equals("ckr:node") || key.endsWith(":h"));
+    }
+
+    @Test
+    void freeLock_isLeftToAnEarlierWaiterOfTheClient_butOnlyOnce() throws Exception {
+        Candidacy holder = backend.stand("yield", ofSeconds(60), () -> {});
+        Candidacy earlier = backend.stand("yield", ofSeconds(60), () -> {});
+        Candidacy later = backend.stand("yield", ofSeconds(60), () -> {});
+        assertThat(answer(holder.request().toCompletableFuture())).isInstanceOf(Answer.Granted.class);
+        assertThat(answer(earlier.request().toCompletableFuture())).isInstanceOf(Answer.Pending.class);
+        answer(holder.abandon().toCompletableFuture());
+
+        assertThat(answer(later.request().toCompletableFuture())).isInstanceOf(Answer.Pending.class);
+        assertThat(answer(later.request().toCompletableFuture())).isInstanceOf(Answer.Granted.class);
+
+        answer(earlier.abandon().toCompletableFuture());
+        answer(later.abandon().toCompletableFuture());
     }
 
     @Test

@@ -115,7 +115,9 @@ class LateStatementTest {
         Late request = statements.hang(holder::request);
         assertThat(answer(admin.delete(answer(admin.inspect(name)).orElseThrow())))
                 .isTrue();
-        answer(granted(backend, name).abandon());
+        Candidacy between = backend.stand(name, TTL, () -> {});
+        assertThat(answer(between.requestOnce())).isInstanceOf(Answer.Granted.class);
+        answer(between.abandon());
         request.arrive();
         assertThat(answer(backend.renew(List.of(holder)).get(0))).isInstanceOf(Renewal.Gone.class);
     }
