@@ -8,8 +8,8 @@ import java.util.concurrent.locks.Lock;
  *
  * <p>The thread that acquires the lock is its owner. The owner may lock it again without a call to the store, and must
  * unlock it the same number of times. All {@code FencedLock} objects with the same name and client are the same lock.
- * If only some of them have a lease, the one that the thread locked first decides whether a lease applies. Conditions
- * are not supported.
+ * If only some of them have a lease, the one that the thread locked first decides whether a lease applies. The
+ * exception is the {@linkplain ReadWriteMutex#asReadWriteLock() downgrade} of a write lock. Conditions are not supported.
  *
  * <h2>If the lock is lost</h2>
  *
@@ -22,7 +22,8 @@ import java.util.concurrent.locks.Lock;
  * <ul>
  *   <li>Code that lets a {@linkplain Mutex#withLease lease} expire, and later calls {@code tryLock} again.
  *   <li>Code that unlocks only if {@link #isHeldByCurrentThread}. Once this method or {@link #getHoldCount} has
- *       reported the loss, all locking methods ask the store again.
+ *       reported the loss, all locking methods ask the store again. The same holds once {@link #isLocked} has
+ *       returned false or has failed.
  * </ul>
  *
  * <p>If outer code unlocks the lost lock nevertheless, it still gets the {@code LockLostException}. A client remembers

@@ -56,6 +56,9 @@ public final class ReadWriteMutex {
      * excludes all other threads, until it has unlocked both. A thread that holds only the read lock cannot acquire the
      * write lock: {@code lock} throws an {@link IllegalMonitorStateException}, and {@code tryLock} returns false at
      * once.
+     *
+     * <p>If the thread unlocks the write lock first, which is a downgrade, the later end of both sides'
+     * {@linkplain Mutex#withLease leases} applies from then on. If either side has no lease, none applies.
      */
     public ReadWriteLock asReadWriteLock() {
         return new ReadWriteLock() {

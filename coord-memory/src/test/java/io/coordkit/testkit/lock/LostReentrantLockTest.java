@@ -6,16 +6,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.coordkit.ConfigurationException;
 import io.coordkit.lock.FencedLock;
+import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockLostException;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.LockRuntime;
 import io.coordkit.lock.Locks;
 import io.coordkit.lock.memory.MemoryLocks;
+import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.time.ManualScheduler;
+import java.lang.reflect.Proxy;
+import java.util.Optional;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -61,6 +66,50 @@ class LostReentrantLockTest {
         }
         assertThatThrownBy(lock::unlock).as("of outer code").isInstanceOf(LockLostException.class);
         assertThatThrownBy(lock::unlock).isInstanceOf(IllegalMonitorStateException.class);
+    }
+
+    @Test
+    void aThreadWhoseGuardBeginsWithIsLocked_getsTheLockAgain() {
+        FencedLock lock = leased("a");
+        lock.lock();
+        time.advance(ofSeconds(2));
+        assertThatThrownBy(lock::lock).isInstanceOf(LockLostException.class);
+        assertThatThrownBy(lock::lock).as("an exception reports no loss").isInstanceOf(LockLostException.class);
+        assertThat(lock.isLocked()).isFalse();
+        lock.lock();
+        assertThat(lock.getHoldCount()).isOne();
+    }
+
+    @Test
+    void isLockedThatFails_reportsTheLoss() {
+        LockBackend backend = store.backend();
+        LockBackend withoutAdmin = (LockBackend) Proxy.newProxyInstance(
+                getClass().getClassLoader(),
+                new Class<?>[] {LockBackend.class},
+                (proxy, method, arguments) ->
+                        method.getName().equals("admin") ? Optional.empty() : method.invoke(backend, arguments));
+        try (LockClient blind = Locks.on(
+                withoutAdmin,
+                LockOptions.DEFAULTS,
+                new LockRuntime(time, Executors.newSingleThreadExecutor(), CoordObserver.NONE))) {
+            FencedLock lock = blind.mutex("a").withLease(ofSeconds(1)).asReentrantLock();
+            lock.lock();
+            time.advance(ofSeconds(2));
+            assertThatThrownBy(lock::isLocked).isInstanceOf(ConfigurationException.class);
+            lock.lock();
+            assertThat(lock.getHoldCount()).isOne();
+        }
+    }
+
+    @Test
+    void isLockedThatFindsTheNextHolder_doesNotReportTheLoss() throws InterruptedException {
+        FencedLock lock = leased("a");
+        lock.lock();
+        time.advance(ofSeconds(2));
+        Hold next = client.mutex("a").acquire(ofSeconds(20));
+        assertThat(lock.isLocked()).isTrue();
+        next.close();
+        assertThatThrownBy(lock::lock).isInstanceOf(LockLostException.class);
     }
 
     @Test

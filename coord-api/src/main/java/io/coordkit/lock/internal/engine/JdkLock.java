@@ -8,6 +8,7 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.Condition;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The standard {@link FencedLock}. Its state is in the client's {@link ThreadLocks}, so all instances for one name in
@@ -81,14 +82,14 @@ final class JdkLock implements FencedLock {
             return false;
         }
         entries.hold().check();
-        entries.add(id.kind(), 1);
+        entries.reenter(id);
         return true;
     }
 
     private boolean own(Optional<Hold> acquired) {
         acquired.ifPresent(hold -> {
             Owner me = me();
-            register.put(me, new ThreadEntries(id, hold, register.get(me)));
+            register.put(me, new ThreadEntries(id, (LockHold) hold, register.get(me)));
             if (id.lease() != null) {
                 hold.onLost(() -> register.mayForget(me));
             }
@@ -99,7 +100,7 @@ final class JdkLock implements FencedLock {
     @Override
     public void unlock() {
         ThreadEntries entries = requireEntered();
-        entries.add(id.kind(), -1);
+        entries.leave(id.kind());
         if (entries.isEmpty()) {
             register.remove(me(), entries);
             try {
@@ -119,13 +120,12 @@ final class JdkLock implements FencedLock {
 
     @Override
     public int getHoldCount() {
-        ThreadEntries entries = register.get(me());
-        if (entries == null || entries.count(id.kind()) == 0) {
+        ThreadEntries entries = entered();
+        if (entries == null) {
             return 0;
         }
         if (entries.isLost()) {
-            entries.lossShown();
-            register.mayForget(me());
+            showLoss(entries);
             return 0;
         }
         return (int) Math.min(entries.count(id.kind()), Integer.MAX_VALUE);
@@ -133,12 +133,24 @@ final class JdkLock implements FencedLock {
 
     @Override
     public boolean isLocked() {
-        // The store does not know a reader that has entered under its own write lock.
-        ThreadEntries entries = register.get(me());
-        return (entries != null
-                        && entries.count(id.kind()) > 0
-                        && entries.hold().isHeld())
-                || mutex.isLockedInStore();
+        ThreadEntries entries = entered();
+        if (entries != null && entries.hold().isHeld()) {
+            return true; // the store does not know a reader that has entered under its own write lock
+        }
+        boolean locked = false;
+        try {
+            locked = mutex.isLockedInStore();
+            return locked;
+        } finally {
+            if (!locked && entries != null && entries.isLost()) { // a guard that begins with this call skips the unlock
+                showLoss(entries);
+            }
+        }
+    }
+
+    private void showLoss(ThreadEntries entries) {
+        entries.lossShown();
+        register.mayForget(me());
     }
 
     /** Not supported, because conditions would have to work across processes. */
@@ -147,9 +159,16 @@ final class JdkLock implements FencedLock {
         throw new UnsupportedOperationException("A distributed lock has no conditions");
     }
 
-    private ThreadEntries requireEntered() {
+    /** Returns the current thread's entries, held or lost, or null if it has not entered this side. */
+    @Nullable
+    ThreadEntries entered() {
         ThreadEntries entries = register.get(me());
-        if (entries == null || entries.count(id.kind()) == 0) {
+        return entries == null || entries.count(id.kind()) == 0 ? null : entries;
+    }
+
+    private ThreadEntries requireEntered() {
+        ThreadEntries entries = entered();
+        if (entries == null) {
             throw new IllegalMonitorStateException(
                     "Lock '" + id.label() + "' is not held by " + Thread.currentThread());
         }

@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>This client counts a time from before it sends a call. The store counts it from when it receives the call. So the
  * lock expires in this client before it expires in the store. The {@link LockDriver} synchronizes all access, except to
- * {@link #remaining}.
+ * {@link #remaining} and {@link #hasLimit}.
  */
 final class LockExpiry {
 
@@ -45,6 +45,21 @@ final class LockExpiry {
     /** Ends a renewed lock after the given time from now, even if its renewals succeed. Replaces an earlier limit. */
     void limitTo(Duration time) {
         limit = timing.now() + time.toNanos();
+    }
+
+    /** Lets the lock last as long as it is renewed. */
+    void removeLimit() {
+        limit = null;
+    }
+
+    boolean hasLimit() {
+        return limit != null;
+    }
+
+    /** Returns whether the time of {@link #limitTo} ends before the given moment. */
+    boolean hasLimitBefore(long moment) {
+        Long last = limit;
+        return last != null && last - moment < 0;
     }
 
     /** Returns whether the time of {@link #limitTo} ends before the lock would expire without renewals. */

@@ -108,6 +108,35 @@ final class LockHold implements Hold, AwaitedRelease {
         }
     }
 
+    /** Returns whether the lock ends at a fixed time. */
+    boolean hasLease() {
+        return !lock.id().isRenewed() || ownership.request().expiry().hasLimit();
+    }
+
+    /** Returns when a lease that begins now ends, in monotonic nanoseconds. */
+    long endOf(FixedLease lease) {
+        return lock.timing().now() + lease.atMost().toNanos();
+    }
+
+    /**
+     * Keeps a read-write lock at least until the given moment, unless it is lost. Never makes it end earlier.
+     *
+     * @param end from {@link #endOf}, or null to keep the lock until it is released
+     */
+    void keepUntil(@Nullable Long end) {
+        LockRequest request = ownership.request();
+        lock.update(state -> {
+            if (!state.stillHolds(request)) {
+                return;
+            }
+            if (end == null) {
+                request.expiry().removeLimit();
+            } else if (request.expiry().hasLimitBefore(end)) {
+                request.endAfter(Duration.ofNanos(end - lock.timing().now()));
+            }
+        });
+    }
+
     @Override
     public void close() {
         // If another shutdown hook closes this hold, the process may end as soon as this method returns.

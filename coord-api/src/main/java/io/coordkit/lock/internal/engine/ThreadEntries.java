@@ -13,17 +13,18 @@ import org.jspecify.annotations.Nullable;
  * ones, because outer code may still unlock them, and must learn of the loss.
  */
 final class ThreadEntries {
-    private final Hold hold;
-    private final boolean leased;
+    private final LockHold hold;
     private long reads;
     private long writes;
+    /** When the lease of a read lock that was entered under the write lock ends. Null if it has none. */
+    private @Nullable Long readLeaseEnd;
+
     private @Nullable ThreadEntries lostBefore;
     private volatile boolean lossShown;
 
     /** @param lost the entries that the thread has not unlocked, or null */
-    ThreadEntries(LockId id, Hold hold, @Nullable ThreadEntries lost) {
+    ThreadEntries(LockId id, LockHold hold, @Nullable ThreadEntries lost) {
         this.hold = hold;
-        this.leased = id.lease() != null;
         this.lostBefore = lost;
         add(id.kind(), 1);
         if (lost != null) {
@@ -50,7 +51,23 @@ final class ThreadEntries {
         return side == LockId.Kind.READ ? reads : writes;
     }
 
-    void add(LockId.Kind side, int change) {
+    void reenter(LockId id) {
+        if (id.kind() == LockId.Kind.READ && reads == 0) {
+            FixedLease lease = id.lease();
+            readLeaseEnd = lease == null ? null : hold.endOf(lease);
+        }
+        add(id.kind(), 1);
+    }
+
+    /** Leaves one side once. After a downgrade, the hold lasts as long as the longer of both sides has asked for. */
+    void leave(LockId.Kind side) {
+        add(side, -1);
+        if (side == LockId.Kind.WRITE && writes == 0 && reads > 0) {
+            hold.keepUntil(readLeaseEnd);
+        }
+    }
+
+    private void add(LockId.Kind side, int change) {
         if (side == LockId.Kind.READ) {
             reads += change;
         } else {
@@ -79,11 +96,11 @@ final class ThreadEntries {
 
     /** Returns whether the watchdog keeps this lock until it is unlocked. */
     boolean isHeldWithoutLease() {
-        return !leased && hold.isHeld();
+        return !hold.hasLease() && hold.isHeld();
     }
 
     boolean hasLostItsLease() {
-        return leased && isLost();
+        return hold.hasLease() && isLost();
     }
 
     /** Notes that the thread has learned of the loss, and so no longer relies on this hold. */
@@ -98,6 +115,6 @@ final class ThreadEntries {
 
     /** Returns whether correct code may never unlock these entries. */
     boolean mayBeAbandoned() {
-        return lossShown || (leased && !hold.isHeld());
+        return lossShown || (hold.hasLease() && !hold.isHeld());
     }
 }
