@@ -14,6 +14,7 @@ import io.coordkit.testkit.Patiently;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -74,7 +75,7 @@ class LockedEachTest {
         }
 
         @Locked("sku:#{#key}")
-        public String asOne(List<String> key, @Nullable Hold hold) {
+        public String asOne(Object key, @Nullable Hold hold) {
             return Objects.requireNonNull(hold).name();
         }
 
@@ -197,6 +198,14 @@ class LockedEachTest {
         assertThat(stock.reactive(List.of("book", "ink"), onOtherThread).block(MAX_WAIT))
                 .isEqualTo("book ink pen");
         assertThat(locked()).isEmpty();
+    }
+
+    @Test
+    void mapWithoutEach_staysOneName_andWarns() {
+        try (Warnings warnings = new Warnings(Locked.class.getName())) {
+            assertThat(stock.asOne(Map.of("pen", 2), null)).isEqualTo("sku:{pen=2}");
+            assertThat(warnings.texts()).singleElement().asString().contains("is a map", "each = true", ".keySet()");
+        }
     }
 
     @Test

@@ -6,6 +6,7 @@ import java.lang.reflect.Method;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -113,16 +114,7 @@ final class LockNameTemplate {
         MethodBasedEvaluationContext context = context(target, arguments, beans);
         StringBuilder name = new StringBuilder();
         for (Expression part : parts) {
-            Object value = valueOf(part, context);
-            name.append(text(part, value, arguments));
-            if (value instanceof Collection && !warned.getAndSet(true)) {
-                log.warn(
-                        "{}: #{{}} is a collection, but names ONE lock, which does not exclude calls that lock some of"
-                                + " the same elements. Set each = true to lock each element. If the collection is a"
-                                + " composite key, append .toString() to the expression, which keeps the name",
-                        location,
-                        part.getExpressionString());
-            }
+            name.append(text(part, valueOf(part, context), arguments));
         }
         return name.toString();
     }
@@ -185,6 +177,16 @@ final class LockNameTemplate {
                         "contains a " + type + " without a toString method, so one key would have several locks."
                                 + " Use one of its properties, as in #{#order.id}");
             });
+        }
+        if ((value instanceof Collection || value instanceof Map) && !warned.getAndSet(true)) {
+            log.warn(
+                    "{}: #{{}} is a {}, but names ONE lock, which does not exclude calls that lock some of the same"
+                            + " elements. Set each = true to lock each {}. If it is a composite key, append .toString()"
+                            + " to the expression, which keeps the name",
+                    location,
+                    part.getExpressionString(),
+                    value instanceof Map ? "map" : "collection",
+                    value instanceof Map ? "key, and append .keySet()" : "element");
         }
         return shown;
     }
