@@ -89,7 +89,7 @@ final class LocksExample {
     }
 
     static void transfer(LockClient locks) {
-        Lock accounts = locks.multiLock(List.of("account:1", "account:2")).asReentrantLock();
+        Lock accounts = locks.multiLock(List.of("account:1", "account:2")).asReentrantMultiLock();
         accounts.lock();
         try {
             FencedLock first = locks.mutex("account:1").asReentrantLock(); // held already; lock() would re-enter it

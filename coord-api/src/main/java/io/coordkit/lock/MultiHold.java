@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeMap;
@@ -116,7 +117,10 @@ public final class MultiHold implements AutoCloseable {
      */
     @Override
     public void close() {
-        MultiLock.closeLastFirst(holds.values());
+        List<Hold> all = List.copyOf(holds.values());
+        for (int i = all.size() - 1; i >= 0; i--) {
+            all.get(i).close();
+        }
     }
 
     /**

@@ -1,18 +1,23 @@
 package io.coordkit.lock;
 
 import io.coordkit.internal.logging.LogText;
-import io.coordkit.lock.internal.engine.CombinedWait;
 import io.coordkit.lock.internal.engine.JdkMultiLock;
+import io.coordkit.lock.internal.engine.LeaseRestart;
 import io.coordkit.lock.internal.engine.LockArguments;
+import io.coordkit.lock.internal.engine.LockFutures;
+import io.coordkit.lock.internal.engine.MultiRequest;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.locks.Lock;
+import java.util.stream.Collectors;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Several locks that are acquired together: all of them or none. They are always acquired in the order of their names.
@@ -22,22 +27,43 @@ import java.util.concurrent.locks.Lock;
  * must wait for them.
  *
  * <p>A {@link MultiHold} does not belong to a thread. So a thread that has one, and requests one of its locks again,
- * waits for itself; with {@link #asReentrantLock()} it does not. Get an instance from {@link LockClient#multiLock}.
+ * waits for itself; with {@link #asReentrantMultiLock()} it does not. Get an instance from {@link LockClient#multiLock}.
  * Immutable and thread-safe.
  */
 public final class MultiLock {
     private final List<Mutex> mutexes;
+    private final @Nullable Duration lease;
 
     MultiLock(LockClient client, Collection<String> names) {
+        this(new TreeSet<>(names).stream().map(client::mutex).toList(), null);
         if (names.isEmpty()) {
             throw new IllegalArgumentException("names must not be empty");
         }
-        mutexes = new TreeSet<>(names).stream().map(client::mutex).toList();
+    }
+
+    private MultiLock(List<Mutex> mutexes, @Nullable Duration lease) {
+        this.mutexes = mutexes;
+        this.lease = lease;
     }
 
     /** Returns the names in the order in which the locks are acquired, without duplicates. */
     public List<String> names() {
         return mutexes.stream().map(Mutex::name).toList();
+    }
+
+    /**
+     * Returns a view of these locks that is held for a fixed time; see {@link Mutex#withLease(Duration)}. The time counts
+     * from when the caller has all locks. For that, the client extends the earlier leases at the end, which takes one more
+     * round trip. If a lease ends during the wait, or an extension fails, the client releases all locks, and starts again
+     * while the wait lasts. A lock that the thread only re-enters keeps its own lease, or its watchdog.
+     *
+     * <p>There is no minimum time, because an attempt that gets only some of the locks would keep them.
+     *
+     * @param atMost 100 ms to 1 day
+     * @throws IllegalArgumentException if the time is out of range
+     */
+    public MultiLock withLease(Duration atMost) {
+        return new MultiLock(mutexes.stream().map(mutex -> mutex.withLease(atMost)).toList(), atMost);
     }
 
     /**
@@ -48,7 +74,7 @@ public final class MultiLock {
      * @throws InterruptedException if interrupted; no lock is held then
      */
     public Optional<MultiHold> tryAcquire() throws InterruptedException {
-        return acquireAll(Mutex::tryAcquire);
+        return acquireAll(Duration.ZERO);
     }
 
     /**
@@ -60,24 +86,7 @@ public final class MultiLock {
      * @throws InterruptedException if interrupted; no lock is held then
      */
     public Optional<MultiHold> tryAcquire(Duration wait) throws InterruptedException {
-        LockArguments.checkWait(wait);
-        CombinedWait current = new CombinedWait(wait);
-        try {
-            Optional<MultiHold> all;
-            do { // repeated if one lock was lost during the wait for another
-                all = acquireAll(mutex -> {
-                    Optional<Hold> hold = current.isOver() ? mutex.tryAcquire() : mutex.tryAcquire(current.left());
-                    current.answered();
-                    return hold;
-                });
-            } while (all.isEmpty() && !current.isOver());
-            return all;
-        } catch (LockUnreachableException failure) {
-            if (current.endedBusy(failure)) {
-                return Optional.empty();
-            }
-            throw failure;
-        }
+        return acquireAll(LockArguments.checkWait(wait));
     }
 
     /**
@@ -110,42 +119,58 @@ public final class MultiLock {
      *       locks {@code a} and {@code b} can deadlock with another thread that locks both. Take the multi-lock first.
      * </ul>
      */
+    public ReentrantMultiLock asReentrantMultiLock() {
+        return new JdkMultiLock(mutexes.stream().map(Mutex::asReentrantLock).toList(), names(), lease);
+    }
+
+    /** Returns the same lock as {@link #asReentrantMultiLock()}, as a plain {@link Lock} of the JDK. */
     public Lock asReentrantLock() {
-        return new JdkMultiLock(mutexes.stream().map(Mutex::asReentrantLock).toList());
+        return asReentrantMultiLock();
     }
 
-    /** Acquires one of the locks. */
-    private interface Step {
-        Optional<Hold> take(Mutex mutex) throws InterruptedException;
-    }
-
-    private Optional<MultiHold> acquireAll(Step step) throws InterruptedException {
-        Map<String, Hold> holds = new LinkedHashMap<>();
-        MultiHold all = null;
+    private Optional<MultiHold> acquireAll(Duration wait) throws InterruptedException {
         try {
-            for (Mutex mutex : mutexes) {
-                Optional<Hold> hold = step.take(mutex);
-                if (hold.isEmpty()) {
-                    return Optional.empty();
-                }
-                holds.put(mutex.name(), hold.get());
-            }
-            MultiHold taken = new MultiHold(holds);
-            if (taken.isHeld()) {
-                all = taken;
-            }
-            return Optional.ofNullable(all);
-        } finally {
-            if (all == null) {
-                closeLastFirst(holds.values());
-            }
+            return Optional.of(LockFutures.await(
+                    new MultiRequest<>(names(), Map.of(), wait, new BlockingSteps(), this::combine).send()));
+        } catch (LockTimeoutException | LockLostException notAllInTime) {
+            return Optional.empty();
         }
     }
 
-    static void closeLastFirst(Collection<Hold> holds) {
-        List<Hold> reversed = new ArrayList<>(holds);
-        for (int i = reversed.size() - 1; i >= 0; i--) {
-            reversed.get(i).close();
+    private MultiHold combine(List<Hold> holds) {
+        Map<String, Hold> byName = new LinkedHashMap<>();
+        for (int i = 0; i < holds.size(); i++) {
+            byName.put(mutexes.get(i).name(), holds.get(i));
+        }
+        return new MultiHold(byName);
+    }
+
+    /** Waits on the caller's thread, which may be the only thread of the client's callback executor. */
+    private final class BlockingSteps implements MultiRequest.Steps {
+        private final Map<String, Mutex> byName = mutexes.stream().collect(Collectors.toMap(Mutex::name, mutex -> mutex));
+
+        @Override
+        public CompletableFuture<Hold> acquire(String name, Duration wait) {
+            Mutex mutex = Objects.requireNonNull(byName.get(name));
+            try {
+                return (wait.isZero() ? mutex.tryAcquire() : mutex.tryAcquire(wait))
+                        .map(CompletableFuture::completedFuture)
+                        .orElseThrow(() -> new LockTimeoutException(name, "is busy", null));
+            } catch (InterruptedException e) {
+                return CompletableFuture.failedFuture(e);
+            }
+        }
+
+        @Override
+        public CompletableFuture<?> restartLeases(List<Hold> acquired, Duration left) {
+            try {
+                if (lease != null) {
+                    LockFutures.await(LeaseRestart.send(acquired, lease, left));
+                }
+                return CompletableFuture.completedFuture(null);
+            } catch (InterruptedException | LockException e) {
+                return CompletableFuture.failedFuture(e);
+            }
         }
     }
 }

@@ -15,6 +15,7 @@ import io.coordkit.lock.Mutex;
 import io.coordkit.lock.ReadWriteMutex;
 import io.coordkit.lock.memory.MemoryLocks;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.time.ManualScheduler;
 import java.util.concurrent.Executors;
 import org.junit.jupiter.api.AfterEach;
@@ -62,7 +63,10 @@ class DowngradeTest {
         time.advance(ofSeconds(end - 4).minusMillis(1));
         assertThat(read.isHeldByCurrentThread()).isTrue();
         time.advance(ofSeconds(1));
-        assertThat(books.write().asReentrantLock().isLocked()).isFalse();
+        Patiently.await(
+                "the release, although the thread has not looked at its lock",
+                ofSeconds(20),
+                () -> !books.write().asReentrantLock().isLocked());
         assertThat(read.isHeldByCurrentThread()).isFalse();
     }
 

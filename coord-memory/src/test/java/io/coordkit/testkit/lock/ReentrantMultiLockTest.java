@@ -14,6 +14,7 @@ import io.coordkit.lock.LockLostException;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.LockRuntime;
 import io.coordkit.lock.Locks;
+import io.coordkit.lock.ReentrantMultiLock;
 import io.coordkit.lock.memory.MemoryLocks;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.testkit.Patiently;
@@ -39,7 +40,7 @@ class ReentrantMultiLockTest {
             connection,
             LockOptions.DEFAULTS,
             new LockRuntime(time, Executors.newSingleThreadExecutor(), CoordObserver.NONE));
-    private final Lock all = client.multiLock(List.of("c", "a", "b")).asReentrantLock();
+    private final ReentrantMultiLock all = client.multiLock(List.of("c", "a", "b")).asReentrantMultiLock();
 
     @AfterEach
     void close() {
@@ -57,6 +58,37 @@ class ReentrantMultiLockTest {
     private void lose(String name) {
         store.forget(name);
         time.advance(ofMinutes(1));
+    }
+
+    @Test
+    void isHeldAfterALoss_givesUpItsOwnEntries_once() {
+        single("a").lock();
+        all.lock();
+        all.lock();
+        assertThat(all.isHeldByCurrentThread()).isTrue();
+        lose("b");
+        ReentrantMultiLock equal = client.multiLock(List.of("a", "b", "c")).asReentrantMultiLock();
+        assertThat(equal.isHeldByCurrentThread()).isFalse();
+        assertThat(all.isHeldByCurrentThread()).isFalse();
+        assertThat(locked()).containsExactly("a");
+        assertThat(single("a").getHoldCount()).isOne();
+        all.lock();
+        assertThat(locked()).containsExactly("a", "b", "c");
+    }
+
+    @Test
+    void isHeldAfterAFailedAttempt_changesNothing() throws InterruptedException {
+        single("a").lock();
+        single("b").lock();
+        all.lock();
+        all.unlock();
+        Hold inTheWay = client.mutex("c").acquire(PATIENCE);
+        assertThat(all.tryLock()).isFalse();
+        inTheWay.close();
+        lose("b");
+        assertThat(all.isHeldByCurrentThread()).isFalse();
+        assertThat(single("a").getHoldCount()).isOne();
+        assertThatThrownBy(single("b")::lock).as("of outer code").isInstanceOf(LockLostException.class);
     }
 
     @Test

@@ -81,7 +81,7 @@ public @interface Locked {
      * <p>A call fails if an expression returns an object that does not override {@code toString}. The name would then
      * contain the object's hash code, so two objects for the same order could get different locks.
      *
-     * <p>A collection becomes part of one name, such as {@code sku:[book, pen]}, and Coordkit logs one warning. To lock
+     * <p>A collection or a map becomes part of one name, such as {@code sku:[book, pen]}, and Coordkit logs one warning. To lock
      * its elements, set {@link #each}. If the collection is a composite key, write <code>#{#key.toString()}</code>.
      */
     String value();
@@ -96,8 +96,8 @@ public @interface Locked {
      * as the loss of all. With an empty collection, the method runs without a lock.
      *
      * <p>Each lock has its own fencing token, so such a method takes a {@link io.coordkit.lock.MultiHold} parameter in
-     * place of a {@code Hold}. It cannot have {@link #atLeast}, and {@link #atMost} starts for each lock when that lock
-     * is acquired.
+     * place of a {@code Hold}. It cannot have {@link #atLeast}, and {@link #atMost} counts from when the method has
+     * all locks.
      */
     boolean each() default false;
 

@@ -33,7 +33,7 @@ final class JdkLock implements FencedLock {
 
     @Override
     public void lock() {
-        enter(() -> uninterruptibly(this::acquire));
+        enter(() -> Interrupts.deferred(this::acquire));
     }
 
     @Override
@@ -48,7 +48,7 @@ final class JdkLock implements FencedLock {
 
     @Override
     public boolean tryLock() {
-        return tryEnter(() -> uninterruptibly(mutex::tryAcquire));
+        return tryEnter(() -> Interrupts.deferred(mutex::tryAcquire));
     }
 
     @Override
@@ -173,23 +173,6 @@ final class JdkLock implements FencedLock {
                     "Lock '" + id.label() + "' is not held by " + Thread.currentThread());
         }
         return entries;
-    }
-
-    private static Optional<Hold> uninterruptibly(Attempt<InterruptedException> attempt) {
-        boolean interrupted = Thread.interrupted(); // a withdrawn first request could make the lock look busy
-        try {
-            while (true) {
-                try {
-                    return attempt.make();
-                } catch (InterruptedException e) {
-                    interrupted = true;
-                }
-            }
-        } finally {
-            if (interrupted) {
-                Thread.currentThread().interrupt();
-            }
-        }
     }
 
     private Owner me() {

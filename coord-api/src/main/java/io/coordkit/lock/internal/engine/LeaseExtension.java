@@ -9,7 +9,6 @@ import io.coordkit.observe.CoordEvent.LockCallFailed;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.ExecutionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -37,23 +36,28 @@ final class LeaseExtension {
         this.atMost = new FixedLease(atLeast == null ? Duration.ZERO : atLeast, atMost).atMost();
     }
 
-    /** Calls the store, and waits for its answer. If the lock is lost, its {@link LockOwnership} says so afterwards. */
-    void run(Hold hold) throws InterruptedException {
-        try {
-            candidacy.inTurn(this::send).toCompletableFuture().get();
-        } catch (ExecutionException e) {
-            Throwable cause = e.getCause() == null ? e : e.getCause();
-            lock.observe(new LockCallFailed(lock.name(), "extend", LogText.brief(cause)));
-            hold.check();
-            String reason = cause instanceof ConfigurationException
-                    ? "the lease was not extended: " + cause.getMessage()
-                    : "the store did not acknowledge the extension of the lease: " + LogText.brief(cause);
-            throw new LockUnreachableException(
-                    lock.name(),
-                    reason + ". The lock is held for another " + LogText.duration(hold.remaining()),
-                    cause);
-        }
+    /** Calls the store. The future fails with the exceptions of {@link Hold#extend}. */
+    CompletableFuture<Void> start(Hold hold) {
+        return candidacy
+                .inTurn(this::send)
+                .<Void>handle((done, failure) -> {
+                    if (failure != null) {
+                        throw failed(hold, StoreFailures.unwrap(failure));
+                    }
+                    hold.check();
+                    return null;
+                })
+                .toCompletableFuture();
+    }
+
+    private LockUnreachableException failed(Hold hold, Throwable cause) {
+        lock.observe(new LockCallFailed(lock.name(), "extend", LogText.brief(cause)));
         hold.check();
+        String reason = cause instanceof ConfigurationException
+                ? "the lease was not extended: " + cause.getMessage()
+                : "the store did not acknowledge the extension of the lease: " + LogText.brief(cause);
+        return new LockUnreachableException(
+                lock.name(), reason + ". The lock is held for another " + LogText.duration(hold.remaining()), cause);
     }
 
     private CompletionStage<Void> send() {

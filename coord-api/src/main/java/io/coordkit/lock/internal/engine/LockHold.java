@@ -12,6 +12,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -82,15 +83,24 @@ final class LockHold implements Hold, AwaitedRelease {
 
     @Override
     public void extend(Duration atMost) throws InterruptedException {
-        moveEnd(null, atMost);
+        LockFutures.await(moveEnd(null, atMost));
     }
 
     @Override
     public void extend(Duration atLeast, Duration atMost) throws InterruptedException {
-        moveEnd(Objects.requireNonNull(atLeast, "atLeast"), atMost);
+        LockFutures.await(moveEnd(Objects.requireNonNull(atLeast, "atLeast"), atMost));
     }
 
-    private void moveEnd(@Nullable Duration atLeast, Duration atMost) throws InterruptedException {
+    /** As {@link #extend(Duration)}, without a thread that waits for the store. */
+    CompletableFuture<Void> extendAsync(Duration atMost) {
+        return moveEnd(null, atMost);
+    }
+
+    Executor callbacks() {
+        return lock::runCallback;
+    }
+
+    private CompletableFuture<Void> moveEnd(@Nullable Duration atLeast, Duration atMost) {
         LockRequest request = ownership.request();
         if (lock.id().lease() != null && lock.id().isRenewed()) {
             new FixedLease(atLeast == null ? Duration.ZERO : atLeast, atMost).requireNoMinimum(lock.label());
@@ -101,11 +111,11 @@ final class LockHold implements Hold, AwaitedRelease {
                 }
             });
             check();
-        } else {
-            LeaseExtension extension = new LeaseExtension(lock, request, atLeast, atMost);
-            check();
-            extension.run(this);
+            return CompletableFuture.completedFuture(null);
         }
+        LeaseExtension extension = new LeaseExtension(lock, request, atLeast, atMost);
+        check();
+        return extension.start(this);
     }
 
     /** Returns whether the lock ends at a fixed time. */
@@ -201,7 +211,7 @@ final class LockHold implements Hold, AwaitedRelease {
         }
         // Not the client's timer, which stops when the client closes.
         return SharedTimer.completeAfter(RELEASE_WAIT, false, released.copy())
-                .thenRunAsync(() -> {}, lock::runCallback);
+                .thenRunAsync(() -> {}, callbacks());
     }
 
     /** Completes with false if the client has given up the release of this closed hold, and otherwise with true. */

@@ -2,6 +2,9 @@ package io.coordkit.lock.internal.engine;
 
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockLostException;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -18,6 +21,9 @@ final class ThreadEntries {
     private long writes;
     /** When the lease of a read lock that was entered under the write lock ends. Null if it has none. */
     private @Nullable Long readLeaseEnd;
+
+    /** How many of the entries each multi-lock has made, by its names. */
+    private final Map<List<String>, Integer> multiLocks = new HashMap<>();
 
     private @Nullable ThreadEntries lostBefore;
     private volatile boolean lossShown;
@@ -72,6 +78,20 @@ final class ThreadEntries {
             reads += change;
         } else {
             writes += change;
+        }
+    }
+
+    /** See {@link MultiEntries}. The thread may have left some of these entries through the single lock. */
+    int countThrough(List<String> multiLock) {
+        return (int) Math.min(multiLocks.getOrDefault(multiLock, 0), writes);
+    }
+
+    void addThrough(List<String> multiLock, int change) {
+        int count = countThrough(multiLock) + change;
+        if (count > 0) {
+            multiLocks.put(multiLock, count);
+        } else {
+            multiLocks.remove(multiLock);
         }
     }
 

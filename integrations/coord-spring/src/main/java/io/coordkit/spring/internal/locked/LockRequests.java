@@ -1,27 +1,33 @@
 package io.coordkit.spring.internal.locked;
 
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
-import io.coordkit.lock.LockException;
 import io.coordkit.lock.LockTimeoutException;
 import io.coordkit.lock.Mutex;
 import io.coordkit.lock.internal.AsyncAttempt;
+import io.coordkit.lock.internal.engine.LeaseRestart;
+import io.coordkit.lock.internal.engine.LockFutures;
+import io.coordkit.lock.internal.engine.MultiRequest;
 import io.coordkit.spring.Locked;
 import io.coordkit.spring.internal.locked.LockKey.Enclosing;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
-import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.function.BiConsumer;
 import java.util.function.Supplier;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Requests the locks of {@link Locked} methods. A thread that holds a lock enters it again. Thread-safe. */
 final class LockRequests {
+    private static final Logger log = LoggerFactory.getLogger(Locked.class);
+
     private final Supplier<LockClient> locks;
     private final ThreadHolds holds;
     private final Threads threads = Threads.ofOpener();
@@ -33,13 +39,13 @@ final class LockRequests {
 
     /** Waits for the call's locks. Returns empty if the method is skipped. */
     Optional<Hold> acquire(LockedCall call) {
-        Map<LockKey, Hold> reentered = reenter(call, holds::find);
+        Map<String, Hold> reentered = reenter(call, holds::find);
         try {
             if (call.method().locksEach()) {
                 return Optional.of(await(send(call, reentered)));
             }
             LockKey key = call.keys().get(0);
-            Hold outer = reentered.get(key);
+            Hold outer = reentered.get(key.name());
             return Optional.of(
                     outer != null
                             ? outer
@@ -62,30 +68,22 @@ final class LockRequests {
 
     private static Hold await(CompletableFuture<Hold> request) throws InterruptedException {
         try {
-            return request.get();
+            return LockFutures.await(request);
         } catch (InterruptedException e) {
             request.cancel(false);
             var unused = request.thenAccept(Hold::close);
             throw e;
-        } catch (ExecutionException e) {
-            if (e.getCause() instanceof RuntimeException failure) {
-                if (failure instanceof LockException) {
-                    failure.fillInStackTrace(); // so that the log shows which call has failed
-                }
-                throw failure;
-            }
-            throw new CompletionException(e.getCause());
         }
     }
 
     /** Returns new holds of those locks of the call that an enclosing method has. */
-    private static Map<LockKey, Hold> reenter(LockedCall call, Enclosing enclosing) {
-        Map<LockKey, Hold> reentered = new HashMap<>();
+    private static Map<String, Hold> reenter(LockedCall call, Enclosing enclosing) {
+        Map<String, Hold> reentered = new HashMap<>();
         try {
             for (LockKey key : call.keys()) {
                 Hold outer = key.coveredBy(enclosing);
                 if (outer != null) {
-                    reentered.put(key, outer.reenter());
+                    reentered.put(key.name(), outer.reenter());
                 }
             }
         } catch (RuntimeException e) {
@@ -109,7 +107,7 @@ final class LockRequests {
      * answer, because that thread may have a transaction.
      */
     Request acquireAsync(LockedCall call, Enclosing enclosing) {
-        Map<LockKey, Hold> reentered = reenter(call, enclosing);
+        Map<String, Hold> reentered = reenter(call, enclosing);
         boolean nested = !reentered.isEmpty() && reentered.size() == call.keys().size();
         CompletableFuture<Hold> hold = send(call, reentered);
         Thread caller = Thread.currentThread();
@@ -122,14 +120,47 @@ final class LockRequests {
         });
     }
 
-    private CompletableFuture<Hold> send(LockedCall call, Map<LockKey, Hold> reentered) {
+    private CompletableFuture<Hold> send(LockedCall call, Map<String, Hold> reentered) {
         LockedMethod method = call.method();
         if (method.locksEach()) {
-            return new GroupRequest(call, reentered, (key, wait) -> send(method, key, wait)).send();
+            List<String> names = call.keys().stream().map(LockKey::name).toList();
+            return new MultiRequest<Hold>(names, reentered, method.longestWait(), new Each(method), HoldGroup::new).send();
         }
         LockKey key = call.keys().get(0);
-        Hold outer = reentered.get(key);
+        Hold outer = reentered.get(key.name());
         return outer != null ? CompletableFuture.completedFuture(outer) : send(method, key, method.longestWait());
+    }
+
+    /** The steps of a call with {@link Locked#each}. No thread waits for them. */
+    private final class Each implements MultiRequest.Steps {
+        private final LockedMethod method;
+
+        Each(LockedMethod method) {
+            this.method = method;
+        }
+
+        @Override
+        public CompletableFuture<Hold> acquire(String name, Duration wait) {
+            return send(method, new LockKey(name, method.mode()), wait);
+        }
+
+        /** The method may well end within the old leases, so a failure does not stop it. A lost lock does. */
+        @Override
+        public CompletableFuture<?> restartLeases(List<Hold> acquired, Duration left) {
+            Duration lease = method.atMost();
+            return lease == null
+                    ? CompletableFuture.completedFuture(null)
+                    : LeaseRestart.sendAsync(acquired, lease).handle((done, failure) -> {
+                        if (failure != null && acquired.stream().allMatch(Hold::isHeld)) {
+                            log.warn(
+                                    "{}: the method may get less than its atMost, because the leases could not be"
+                                            + " restarted after the wait for its locks. Check the lock store. {}",
+                                    method,
+                                    LogText.brief(failure));
+                        }
+                        return true;
+                    });
+        }
     }
 
     /** Does what {@link Mutex#acquireAsync} does, also without a wait. */

@@ -178,6 +178,11 @@ final class LockedMethod {
         return wait;
     }
 
+    @Nullable
+    Duration atMost() {
+        return atMost;
+    }
+
     boolean skips() {
         return skips;
     }
