@@ -52,6 +52,7 @@ final class LockRequest {
 
     private long grant;
     private int handOvers;
+    private boolean handOverForbidden;
     private volatile @Nullable Waiter receiver;
 
     /**
@@ -210,11 +211,16 @@ final class LockRequest {
      * gives the next caller a greater token.
      */
     boolean handOver(int most) {
-        boolean allowed = handOvers < most && expiry.allowsHandOver();
+        boolean allowed = !handOverForbidden && handOvers < most && expiry.allowsHandOver();
         if (allowed) {
             handOvers++;
         }
         return allowed;
+    }
+
+    /** Makes the next holder in this client get its own grant from the store. */
+    void forbidHandOver() {
+        handOverForbidden = true;
     }
 
     /**
