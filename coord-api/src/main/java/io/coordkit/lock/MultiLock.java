@@ -63,7 +63,8 @@ public final class MultiLock {
      * @throws IllegalArgumentException if the time is out of range
      */
     public MultiLock withLease(Duration atMost) {
-        return new MultiLock(mutexes.stream().map(mutex -> mutex.withLease(atMost)).toList(), atMost);
+        return new MultiLock(
+                mutexes.stream().map(mutex -> mutex.withLease(atMost)).toList(), atMost);
     }
 
     /**
@@ -147,7 +148,8 @@ public final class MultiLock {
 
     /** Waits on the caller's thread, which may be the only thread of the client's callback executor. */
     private final class BlockingSteps implements MultiRequest.Steps {
-        private final Map<String, Mutex> byName = mutexes.stream().collect(Collectors.toMap(Mutex::name, mutex -> mutex));
+        private final Map<String, Mutex> byName =
+                mutexes.stream().collect(Collectors.toMap(Mutex::name, mutex -> mutex));
 
         @Override
         public CompletableFuture<Hold> acquire(String name, Duration wait) {

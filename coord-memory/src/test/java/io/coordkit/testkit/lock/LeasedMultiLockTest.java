@@ -58,8 +58,13 @@ class LeasedMultiLockTest {
                         .orElseThrow()
                         .remaining();
             }
-            assertThat(test.all.asReentrantLock().tryLock(wait.toSeconds(), SECONDS)).isTrue();
-            return Stream.of("a", "b", "c").map(test::remaining).sorted().findFirst().orElseThrow();
+            assertThat(test.all.asReentrantLock().tryLock(wait.toSeconds(), SECONDS))
+                    .isTrue();
+            return Stream.of("a", "b", "c")
+                    .map(test::remaining)
+                    .sorted()
+                    .findFirst()
+                    .orElseThrow();
         }
     }
 
@@ -172,6 +177,8 @@ class LeasedMultiLockTest {
 
     @Test
     void aLeaseOutOfRange_isRejected() {
-        assertThatIllegalArgumentException().isThrownBy(() -> all.withLease(Duration.ZERO)).withMessageContaining("atMost");
+        assertThatIllegalArgumentException()
+                .isThrownBy(() -> all.withLease(Duration.ZERO))
+                .withMessageContaining("atMost");
     }
 }

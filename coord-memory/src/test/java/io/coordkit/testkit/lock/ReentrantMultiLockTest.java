@@ -40,7 +40,8 @@ class ReentrantMultiLockTest {
             connection,
             LockOptions.DEFAULTS,
             new LockRuntime(time, Executors.newSingleThreadExecutor(), CoordObserver.NONE));
-    private final ReentrantMultiLock all = client.multiLock(List.of("c", "a", "b")).asReentrantMultiLock();
+    private final ReentrantMultiLock all =
+            client.multiLock(List.of("c", "a", "b")).asReentrantMultiLock();
 
     @AfterEach
     void close() {

@@ -93,9 +93,10 @@ class LockedEachLeaseTest {
         private Candidacy hanging(Candidacy request) {
             return proxy(
                     Candidacy.class,
-                    (proxy, method, arguments) -> hangsAtTheEnd && hasPen && method.getName().equals("keepFor")
-                            ? lateAnswer
-                            : method.invoke(request, arguments));
+                    (proxy, method, arguments) ->
+                            hangsAtTheEnd && hasPen && method.getName().equals("keepFor")
+                                    ? lateAnswer
+                                    : method.invoke(request, arguments));
         }
 
         private static <T> T proxy(Class<T> type, InvocationHandler handler) {

@@ -48,10 +48,11 @@ public final class LeaseRestart {
             if (hold instanceof LockHold own) {
                 return own.extendAsync(lease);
             }
-            return Interrupts.deferred(() -> { // an application's own implementation can only block
-                hold.extend(lease);
-                return CompletableFuture.completedFuture(null);
-            });
+            return Interrupts.deferred(
+                    () -> { // an application's own implementation can only block
+                        hold.extend(lease);
+                        return CompletableFuture.completedFuture(null);
+                    });
         } catch (RuntimeException e) {
             return CompletableFuture.failedFuture(e);
         }

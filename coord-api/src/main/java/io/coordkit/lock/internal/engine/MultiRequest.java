@@ -158,7 +158,8 @@ public final class MultiRequest<T> {
             restart.join();
             return true;
         } catch (CompletionException e) {
-            boolean passing = e.getCause() instanceof LockUnreachableException || e.getCause() instanceof LockLostException;
+            boolean passing =
+                    e.getCause() instanceof LockUnreachableException || e.getCause() instanceof LockLostException;
             if (passing && !wait.isOver()) {
                 return false;
             }

@@ -124,7 +124,8 @@ final class LockRequests {
         LockedMethod method = call.method();
         if (method.locksEach()) {
             List<String> names = call.keys().stream().map(LockKey::name).toList();
-            return new MultiRequest<Hold>(names, reentered, method.longestWait(), new Each(method), HoldGroup::new).send();
+            return new MultiRequest<Hold>(names, reentered, method.longestWait(), new Each(method), HoldGroup::new)
+                    .send();
         }
         LockKey key = call.keys().get(0);
         Hold outer = reentered.get(key.name());
