@@ -64,6 +64,15 @@ class ExamplesTest {
     }
 
     @Test
+    void election() throws Throwable {
+        assertThat(printedBy(() -> Election.main(new String[0])))
+                .contains("The leader is web-2:8080")
+                .filteredOn(line -> line.startsWith("web-"))
+                .startsWith("web-1:8080 starts its scheduler with token 1024", "web-1:8080 stops its scheduler")
+                .contains("web-2:8080 stops its scheduler");
+    }
+
+    @Test
     void locks_workOnRedisToo() throws Throwable {
         try (RedisServer redis = RedisServer.start()) {
             refusesTheOldHolder(redis.uri());

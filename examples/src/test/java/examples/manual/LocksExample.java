@@ -2,7 +2,6 @@ package examples.manual;
 
 import io.coordkit.lock.FencedLock;
 import io.coordkit.lock.Hold;
-import io.coordkit.lock.LeaderElection;
 import io.coordkit.lock.LockAdmin;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.MultiHold;
@@ -63,16 +62,6 @@ final class LocksExample {
                 hold.extend(Duration.ofHours(2)); // only if there is more work than expected
             }
         }
-    }
-
-    static LeaderElection election(LockClient locks) {
-        LeaderElection election = LeaderElection.stand(locks, "nightly-report", term -> {
-            while (!Thread.currentThread().isInterrupted()) { // interrupted when the lock is lost
-                System.out.println("Leading with token " + term.token());
-                Thread.sleep(1000);
-            }
-        });
-        return election;
     }
 
     static void shared(LockClient locks, Duration wait) throws InterruptedException {

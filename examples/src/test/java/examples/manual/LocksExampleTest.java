@@ -46,7 +46,6 @@ class LocksExampleTest {
             LocksExample.job(locks);
             assertThat(locks.mutex("daily-invoices").tryAcquire()).isEmpty();
             LocksExample.shared(locks, Duration.ofSeconds(20));
-            LocksExample.election(locks).close();
             try (Hold hold = locks.mutex("sku:4711").acquire(Duration.ofSeconds(20))) {
                 LocksExample.admin(locks);
                 LockStatus status = locks.admin().inspect("sku:4711").orElseThrow();

@@ -10,6 +10,7 @@ import java.util.Set;
 final class BackendLockClient implements LockClient {
     private final LockBackend backend;
     private final LockEngine engine;
+    private final LeaderLookup leaders = new LeaderLookup();
 
     BackendLockClient(LockBackend backend, LockOptions options, int leasedRequests, LockRuntime runtime) {
         this.backend = backend;
@@ -34,7 +35,7 @@ final class BackendLockClient implements LockClient {
     public LockAdmin admin() {
         String name = backend.name();
         return backend.admin()
-                .map(admin -> new LockAdmin(name, admin, engine.observer()))
+                .map(admin -> new LockAdmin(name, admin, engine.observer(), leaders))
                 .orElseThrow(() ->
                         new ConfigurationException("Lock backend '" + name + "' does not support lock administration"));
     }

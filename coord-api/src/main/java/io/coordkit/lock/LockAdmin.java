@@ -54,16 +54,23 @@ public final class LockAdmin {
     private final AdminBackend mutexes;
     private final AdminBackend backend;
     private final CoordObserver observer;
+    private final LeaderLookup leaders;
 
-    LockAdmin(String backendName, AdminBackend backend, CoordObserver observer) {
-        this(backendName, backend, backend, observer);
+    LockAdmin(String backendName, AdminBackend backend, CoordObserver observer, LeaderLookup leaders) {
+        this(backendName, backend, backend, observer, leaders);
     }
 
-    private LockAdmin(String backendName, AdminBackend mutexes, AdminBackend backend, CoordObserver observer) {
+    private LockAdmin(
+            String backendName,
+            AdminBackend mutexes,
+            AdminBackend backend,
+            CoordObserver observer,
+            LeaderLookup leaders) {
         this.backendName = backendName;
         this.mutexes = mutexes;
         this.backend = backend;
         this.observer = observer;
+        this.leaders = leaders;
     }
 
     /**
@@ -88,7 +95,7 @@ public final class LockAdmin {
         AdminBackend side = mutexes.side(access)
                 .orElseThrow(() -> new ConfigurationException(
                         "Lock backend '" + backendName + "' does not support the administration of read-write locks"));
-        return new LockAdmin(backendName, mutexes, side, observer);
+        return new LockAdmin(backendName, mutexes, side, observer, leaders);
     }
 
     /**
@@ -98,6 +105,11 @@ public final class LockAdmin {
      */
     public Optional<LockStatus> inspect(String name) throws InterruptedException {
         return answer(backend.inspect(LockArguments.check(name)), BackendUnreachableException::new);
+    }
+
+    /** See {@link LeaderElection#leaderOf}. It is here, so that wrappers of a lock client share the client's cache. */
+    Optional<LeaderStatus> leaderOf(String name) throws InterruptedException {
+        return leaders.find(this, name);
     }
 
     /**

@@ -37,7 +37,7 @@ final class LossInterrupt {
         }
     }
 
-    /** Interrupts the thread, because the lock is lost. */
+    /** Interrupts the thread, because the lock is lost, or is to be given up. */
     synchronized void fire() {
         if (!over) {
             fired = true;

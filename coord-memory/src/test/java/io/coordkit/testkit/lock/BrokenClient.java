@@ -24,6 +24,8 @@ import java.util.function.UnaryOperator;
 
 /** Wraps a correct client, and breaks the rules that no backend could break. */
 final class BrokenClient implements LockClient {
+    private static final Duration WAIT_OF_A_CANDIDATE = Duration.ofDays(1);
+
     private final LockClient client;
     private final LockFault fault;
 
@@ -108,13 +110,7 @@ final class BrokenClient implements LockClient {
                             // the fault
                         }
                     };
-                case L42_NOBODY_IS_TOLD_OF_A_LOSS_OF_SEVERAL ->
-                    new HoldFace(hold) {
-                        @Override
-                        public void onLost(Runnable action) {
-                            // the fault
-                        }
-                    };
+                case L42_NOBODY_IS_TOLD_OF_A_LOSS_OF_SEVERAL -> new SilentHold(hold);
                 default -> hold;
             };
         }
@@ -191,6 +187,12 @@ final class BrokenClient implements LockClient {
 
         @Override
         public Hold acquire(Duration wait) throws InterruptedException {
+            if (fault == LockFault.L43_EVERYBODY_LEADS && wait.equals(WAIT_OF_A_CANDIDATE)) {
+                return client.mutex(UUID.randomUUID().toString()).acquire(wait);
+            }
+            if (fault == LockFault.L44_A_LEADER_IS_NOT_INTERRUPTED && wait.equals(WAIT_OF_A_CANDIDATE)) {
+                return new SilentHold(mutex.acquire(wait));
+            }
             try {
                 return face.apply(mutex.acquire(wait));
             } catch (LockTimeoutException e) {
@@ -209,11 +211,7 @@ final class BrokenClient implements LockClient {
 
         @Override
         public <T, E extends Exception> T call(Duration wait, LockedBody<T, E> body) throws InterruptedException, E {
-            if (fault == LockFault.L43_EVERYBODY_LEADS) {
-                return client.mutex(UUID.randomUUID().toString()).call(wait, body);
-            }
-            if (fault == LockFault.L20_CALL_DOES_NOT_MIND_A_LOSS
-                    || fault == LockFault.L44_A_LEADER_IS_NOT_INTERRUPTED) {
+            if (fault == LockFault.L20_CALL_DOES_NOT_MIND_A_LOSS) {
                 try (Hold hold = mutex.acquire(wait)) {
                     return body.run(hold);
                 }
@@ -262,6 +260,18 @@ final class BrokenClient implements LockClient {
                     L72_NOBODY_WAITS_FOR_A_RELEASE -> new CarelessHold(hold, fault);
             default -> hold;
         };
+    }
+
+    /** Never runs its {@code onLost} actions. */
+    private static final class SilentHold extends HoldFace {
+        SilentHold(Hold hold) {
+            super(hold);
+        }
+
+        @Override
+        public void onLost(Runnable action) {
+            // the fault
+        }
     }
 
     /** Does not count re-entries. */

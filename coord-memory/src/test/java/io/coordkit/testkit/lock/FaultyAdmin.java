@@ -53,7 +53,10 @@ final class FaultyAdmin implements AdminBackend {
 
     @Override
     public CompletionStage<List<String>> list(String prefix, int limit) {
-        return admin.list(fault == LockFault.L46_THE_LIST_IGNORES_THE_PREFIX ? "" : prefix, limit);
+        return admin.list(fault == LockFault.L46_THE_LIST_IGNORES_THE_PREFIX ? "" : prefix, limit)
+                .thenApply(names -> fault == LockFault.L97_THE_LIST_OMITS_NAMES_WITH_A_PORT
+                        ? names.stream().filter(name -> !name.contains(":8080")).toList()
+                        : names);
     }
 
     @Override

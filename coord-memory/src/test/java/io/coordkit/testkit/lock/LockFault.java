@@ -12,9 +12,10 @@ enum LockFault {
     L1_GRANTS_A_HELD_LOCK_NOW_AND_THEN("L2"),
     /** Shows wherever tokens are compared. */
     L2_REPEATS_A_TOKEN(
-            "L26", "L29", "L30", "L33", "L42", "L43", "L44", "L47", "L48", "L63", "L65", "L68", "L76", "L78", "L83"),
+            "L26", "L29", "L30", "L33", "L42", "L43", "L44", "L47", "L48", "L63", "L65", "L68", "L76", "L78", "L83",
+            "L97"),
     /** Shows wherever a hold is entered again. */
-    L3_REENTRY_DOES_NOT_COUNT("L72"),
+    L3_REENTRY_DOES_NOT_COUNT("L44", "L72"),
     L4_BUSY_IS_CALLED_UNREACHABLE,
     L5_CANCELLING_DOES_NOT_WITHDRAW("L34"),
     L6_A_REPEAT_IS_A_NEW_GRANT,
@@ -30,7 +31,7 @@ enum LockFault {
     L11_RELEASES_WHOEVER_HOLDS("L21", "L48", "L56", "L70", "L75"),
     /** Shows wherever a single remaining waiter must be woken. */
     L12_A_LONE_WAITER_IS_NOT_WOKEN(
-            "L1", "L2", "L25", "L33", "L34", "L41", "L43", "L58", "L60", "L64", "L65", "L75", "L83", "L84"),
+            "L1", "L2", "L25", "L33", "L34", "L41", "L43", "L58", "L60", "L64", "L65", "L75", "L83", "L84", "L97"),
     L13_A_LEAVING_WAITER_KEEPS_ITS_WAKE_UP,
     L14_IGNORES_CASE,
     L15_ACCEPTS_ANY_NAME,
@@ -42,8 +43,7 @@ enum LockFault {
     /** Shows wherever a lock is asked for right after its release. */
     L18_A_RELEASED_LOCK_RESTS_A_WHILE("L16", "L25", "L34", "L64", "L72", "L79", "L82"),
     L19_RENEWS_AFTER_RELEASE,
-    /** A leader is called in the same way. */
-    L20_CALL_DOES_NOT_MIND_A_LOSS("L44"),
+    L20_CALL_DOES_NOT_MIND_A_LOSS,
     L21_ANYBODY_MAY_UNLOCK("L78", "L82"),
     L22_THE_SHORTEST_TTL_ENDS_THE_QUEUE,
     /** The repeat is the same as that of L6. */
@@ -68,11 +68,12 @@ enum LockFault {
     L41_THREE_ARE_TAKEN_BACKWARDS("L40", "L42"),
     L42_NOBODY_IS_TOLD_OF_A_LOSS_OF_SEVERAL,
     /** Without a lock there is no loss. */
-    L43_EVERYBODY_LEADS("L20", "L44"),
-    /** Uses the same interrupt as L20. */
-    L44_A_LEADER_IS_NOT_INTERRUPTED("L20"),
+    L43_EVERYBODY_LEADS("L44", "L97"),
+    L44_A_LEADER_IS_NOT_INTERRUPTED,
     L45_NOBODY_EVER_WAITS,
-    L46_THE_LIST_IGNORES_THE_PREFIX,
+    /** The address of a leader is found by its prefix. */
+    L46_THE_LIST_IGNORES_THE_PREFIX("L97"),
+    L97_THE_LIST_OMITS_NAMES_WITH_A_PORT,
     /** Readers, writers and leases are released in the same way. */
     L47_A_FORCED_RELEASE_IS_IMMEDIATE("L74", "L75"),
     /** Readers, writers and leases are released in the same way. */

@@ -18,7 +18,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 
 /** Tests how operators inspect read-write locks and release them by force. Part of {@link LockBackendContract}. */
-abstract class ReadWriteAdminRules extends AdminRules {
+abstract class ReadWriteAdminRules extends ElectionRules {
 
     private boolean hasNoSides(String rule) {
         if (backend().admin().flatMap(admin -> admin.side(Access.READ)).isPresent()) {

@@ -118,6 +118,10 @@ final class LockHold implements Hold, AwaitedRelease {
         return extension.start(this);
     }
 
+    void forbidHandOver() {
+        lock.update(state -> ownership.request().forbidHandOver());
+    }
+
     /** Returns whether the lock ends at a fixed time. */
     boolean hasLease() {
         return !lock.id().isRenewed() || ownership.request().expiry().hasLimit();
@@ -210,8 +214,7 @@ final class LockHold implements Hold, AwaitedRelease {
             return CompletableFuture.completedFuture(null);
         }
         // Not the client's timer, which stops when the client closes.
-        return SharedTimer.completeAfter(RELEASE_WAIT, false, released.copy())
-                .thenRunAsync(() -> {}, callbacks());
+        return SharedTimer.completeAfter(RELEASE_WAIT, false, released.copy()).thenRunAsync(() -> {}, callbacks());
     }
 
     /** Completes with false if the client has given up the release of this closed hold, and otherwise with true. */
