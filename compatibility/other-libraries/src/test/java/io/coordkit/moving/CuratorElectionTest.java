@@ -2,10 +2,12 @@ package io.coordkit.moving;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.lock.Hold;
 import io.coordkit.lock.LeaderElection;
+import io.coordkit.lock.LeaderListener;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.zookeeper.ZooKeeperLocks;
-import java.util.concurrent.CountDownLatch;
+import java.time.Duration;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.recipes.leader.LeaderLatch;
 import org.junit.jupiter.api.Tag;
@@ -13,6 +15,14 @@ import org.junit.jupiter.api.Tag;
 /** In the intermediate version, only Curator's leader joins the election of Coordkit. */
 @Tag("compatibility")
 class CuratorElectionTest extends RollingDeploy {
+    private static final LeaderListener NO_CALLBACKS = new LeaderListener() {
+        @Override
+        public void elected(Hold leadership) {}
+
+        @Override
+        public void deposed() {}
+    };
+
     @Override
     Instance oldVersion() {
         return asCuratorsLeader(Runnable::run);
@@ -27,13 +37,9 @@ class CuratorElectionTest extends RollingDeploy {
     Instance finalVersion() {
         LockClient locks = closedLater(ZooKeeperLocks.using(curator()));
         return work -> {
-            CountDownLatch done = new CountDownLatch(1);
-            try (LeaderElection election = LeaderElection.stand(locks, "reports", term -> {
+            try (LeaderElection election = LeaderElection.join(locks, "reports", "", NO_CALLBACKS)) {
+                assertThat(election.await(Duration.ofMinutes(1))).isTrue();
                 work.run();
-                done.countDown();
-                new CountDownLatch(1).await(); // leads until the election is closed
-            })) {
-                done.await();
                 assertThat(election.isLeader()).isTrue();
             }
         };

@@ -4,6 +4,7 @@
  *
  * <ul>
  *   <li>Locks run beside Redisson, Spring's {@code RedisLockRegistry}, jetcd, Curator and ShedLock.
+ *   <li>Random calls compare the answers of Redisson's locks with ours.
  *   <li>Snowflake ids run beside Hutool and MyBatis-Plus.
  *   <li>Counters run beside an auto-increment column of MariaDB, Redis {@code INCR} and CosId.
  * </ul>
