@@ -26,7 +26,7 @@ public final class LeaderMarker implements AutoCloseable {
     private final @Nullable String name;
     private @Nullable Hold marker;
 
-    /** @param address empty if the leader publishes none */
+    /** The address is empty if the leader publishes none. */
     public LeaderMarker(LockClient locks, String election, String address, Hold leadership) {
         this.locks = locks;
         this.leadership = leadership;
@@ -36,7 +36,7 @@ public final class LeaderMarker implements AutoCloseable {
         }
     }
 
-    /** @throws IllegalArgumentException unless a marker can have this address with any token */
+    /** Throws an {@link IllegalArgumentException} unless a marker can have this address with any token. */
     public static void check(String election, String address) {
         try {
             if (!address.isEmpty()) {
