@@ -27,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  * seed decides everything. A call that would block is left out. Only a {@link Difference} may explain another answer.
  */
 final class LockSequence {
+    private static final List<Call> CALLS = List.of(Call.values());
     private static final Duration PATIENCE = Duration.ofMinutes(1);
     /** A third of the TTL, and one more tick of the watchdog. */
     private static final Duration UNTIL_RENEWED = Duration.ofSeconds(13);
@@ -66,7 +67,7 @@ final class LockSequence {
                 int side = random.nextInt(sides.size());
                 // Without more unlocks than locks, the first owner would stay until its loss.
                 boolean leaves = callers.get(thread).holds(side) && random.nextInt(4) == 0;
-                call(thread, side, leaves ? Call.UNLOCK : Call.values()[random.nextInt(Call.values().length)]);
+                call(thread, side, leaves ? Call.UNLOCK : CALLS.get(random.nextInt(CALLS.size())));
             }
         }
         releaseByForce();

@@ -9,7 +9,6 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LeaderElection;
 import io.coordkit.lock.LeaderListener;
-import io.coordkit.lock.LeaderStatus;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.LockRuntime;
@@ -194,8 +193,7 @@ class StandingElectionTest {
         for (String name : List.of((token - 1024) + "/dead", "9".repeat(19) + "/a", "9".repeat(20) + "/a", "x/y")) {
             client.mutex("jobs/leader/" + name).acquire(PATIENCE);
         }
-        assertThat(LeaderElection.leaderOf(client, "jobs").map(LeaderStatus::address))
-                .hasValue(Optional.empty());
+        assertThat(address()).isEmpty();
     }
 
     @Test

@@ -24,6 +24,7 @@ abstract class ElectionRules extends AdminRules {
     private boolean inspects;
 
     @Rule
+    @SuppressWarnings("try") // a candidate leaves early, and is also closed after a failure
     void L97_aCandidateLeadsUntilItLeavesOrResigns_andEveryClientFindsItsAddress() throws Exception {
         LockClient visitor = client(LONG_TTL);
         inspects = backend().admin().isPresent();

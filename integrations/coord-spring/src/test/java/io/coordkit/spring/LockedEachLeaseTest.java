@@ -26,7 +26,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -64,8 +63,8 @@ class LockedEachLeaseTest {
         }
 
         @Locked(value = "#{#skus}", each = true, atMost = "1h")
-        public Duration after(List<String> skus, @Nullable MultiHold holds, Supplier<Duration> inner) {
-            inner.get();
+        public Duration after(List<String> skus, @Nullable MultiHold holds, Runnable inner) {
+            inner.run();
             return Objects.requireNonNull(holds).remaining();
         }
     }
