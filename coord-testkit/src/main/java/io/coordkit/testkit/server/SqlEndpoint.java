@@ -9,12 +9,16 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.List;
+import java.util.function.Function;
 import java.util.function.IntFunction;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 
 /**
  * A primary database server and its replica behind one address, as with a DNS name or a virtual IP. A test can switch
  * over once. The old primary then stays reachable and keeps its connections, but is read-only and gets no more changes.
+ * On MySQL and MariaDB, a test can instead {@linkplain #failOver kill the primary}.
  *
  * <p>MariaDB and PostgreSQL run as processes, so they need the programs that {@link MariaDbServer} or
  * {@link PostgreSqlServer} names. MySQL runs as {@link MySqlServer#start} does.
@@ -38,17 +42,42 @@ public final class SqlEndpoint implements AutoCloseable {
 
     /** Starts two MariaDB servers, of which the second replicates the binary log of the first. */
     public static SqlEndpoint mariaDb() {
-        return replicating(id -> MariaDbServer.startProcess(
-                "--log-bin=bin", "--sync-binlog=1", "--log-slave-updates", "--server-id=" + id));
+        return mariaDb(List.of());
+    }
+
+    /** As {@link #mariaDb()}, with semi-synchronous replication as {@link #mySqlSemiSync} describes it. */
+    public static SqlEndpoint mariaDbSemiSync() {
+        return mariaDb(BinlogReplication.SEMI_SYNC_OF_MARIADB);
+    }
+
+    private static SqlEndpoint mariaDb(List<String> semiSync) {
+        return replicating(MariaDbServer::startProcess, semiSync, "--sync-binlog=1", "--log-slave-updates");
     }
 
     /** Starts two MySQL servers with GTIDs, of which the second replicates the binary log of the first. */
     public static SqlEndpoint mySql() {
-        return replicating(id -> MySqlServer.startWith(
-                "--log-bin=bin", "--gtid-mode=ON", "--enforce-gtid-consistency=ON", "--server-id=" + id));
+        return mySql(List.of());
     }
 
-    private static SqlEndpoint replicating(IntFunction<SqlServer> startWithId) {
+    /**
+     * As {@link #mySql()}, but each commit of the first server waits until the second has received it, practically
+     * without a timeout. The second server waits for nobody after its promotion, nor does the first after a restart.
+     */
+    public static SqlEndpoint mySqlSemiSync() {
+        return mySql(BinlogReplication.SEMI_SYNC_OF_MYSQL);
+    }
+
+    private static SqlEndpoint mySql(List<String> semiSync) {
+        return replicating(MySqlServer::startWith, semiSync, "--gtid-mode=ON", "--enforce-gtid-consistency=ON");
+    }
+
+    /** @param semiSync further options; empty for asynchronous replication */
+    private static SqlEndpoint replicating(
+            Function<String[], SqlServer> start, List<String> semiSync, String... options) {
+        IntFunction<SqlServer> startWithId =
+                id -> start.apply(Stream.of(List.of("--log-bin=bin", "--server-id=" + id), List.of(options), semiSync)
+                        .flatMap(List::stream)
+                        .toArray(String[]::new));
         SqlEndpoint endpoint = start(startWithId.apply(1), primary -> startWithId.apply(2));
         try {
             SqlServer first = endpoint.first;
@@ -57,21 +86,15 @@ public final class SqlEndpoint implements AutoCloseable {
                 run(first, "GRANT XA_RECOVER_ADMIN ON *.* TO " + ACCOUNT);
             }
             run(endpoint.second, "SET GLOBAL read_only = 1");
-            follow(endpoint.second, first);
+            BinlogReplication.follow(endpoint.second, first);
+            if (!semiSync.isEmpty()) {
+                BinlogReplication.enableSemiSync(first);
+            }
             return endpoint;
         } catch (RuntimeException e) {
             endpoint.close();
             throw e;
         }
-    }
-
-    private static void follow(SqlServer replica, SqlServer primary) {
-        String source = replica instanceof MySqlServer
-                ? "CHANGE REPLICATION SOURCE TO SOURCE_HOST = '127.0.0.1', SOURCE_PORT = %d, SOURCE_USER = 'root',"
-                        + " SOURCE_PASSWORD = '%s', SOURCE_AUTO_POSITION = 1, GET_SOURCE_PUBLIC_KEY = 1"
-                : "CHANGE MASTER TO MASTER_HOST = '127.0.0.1', MASTER_PORT = %d, MASTER_USER = 'root',"
-                        + " MASTER_PASSWORD = '%s', MASTER_USE_GTID = current_pos";
-        run(replica, source.formatted(primary.port(), primary.credential("password")), "START REPLICA");
     }
 
     /** Starts a PostgreSQL server and an asynchronous streaming standby. */
@@ -120,16 +143,43 @@ public final class SqlEndpoint implements AutoCloseable {
     }
 
     private void awaitReplicated(SqlServer primary, SqlServer replica) {
-        String hasApplied;
         if (isPostgreSql()) {
-            hasApplied = "SELECT (pg_last_wal_replay_lsn() >= '" + run(primary, "SELECT pg_current_wal_flush_lsn()")
-                    + "')::INT";
-        } else if (primary instanceof MySqlServer) {
-            hasApplied = "SELECT WAIT_FOR_EXECUTED_GTID_SET('" + run(primary, "SELECT @@gtid_executed") + "', 1) = 0";
+            String hasApplied = "SELECT (pg_last_wal_replay_lsn() >= '"
+                    + run(primary, "SELECT pg_current_wal_flush_lsn()") + "')::INT";
+            Await.until(() -> run(replica, hasApplied).equals("1"), TIMEOUT, replica + " to catch up");
         } else {
-            hasApplied = "SELECT MASTER_GTID_WAIT('" + run(primary, "SELECT @@gtid_binlog_pos") + "', 1) = 0";
+            BinlogReplication.awaitReplicated(primary, replica);
         }
-        Await.until(() -> run(replica, hasApplied).equals("1"), TIMEOUT, replica + " to catch up");
+    }
+
+    /**
+     * On MySQL and MariaDB: stops the second server from receiving changes. It then lags, or with semi-synchronous
+     * replication, commits wait.
+     */
+    public void stallReplica() {
+        run(second, "STOP REPLICA IO_THREAD");
+    }
+
+    /** Undoes {@link #stallReplica}. */
+    public void resumeReplica() {
+        run(second, "START REPLICA IO_THREAD");
+    }
+
+    /** On MySQL and MariaDB: whether a commit of the first server is waiting for its semi-synchronous replica. */
+    public boolean hasWaitingCommit() {
+        return BinlogReplication.semiSyncStatus(first, "wait_sessions") > 0;
+    }
+
+    /**
+     * On MySQL and MariaDB: kills the first server, promotes the second, and leads new connections to it. The second
+     * server first applies all changes that it has received. The others are lost.
+     */
+    public void failOver() {
+        first.kill9();
+        stallReplica();
+        BinlogReplication.awaitReceivedApplied(second);
+        run(second, "STOP REPLICA", "SET GLOBAL read_only = 0");
+        leadTo(second);
     }
 
     /** Makes the first server read-only, and then promotes the second. The address does not change its target. */
@@ -203,7 +253,7 @@ public final class SqlEndpoint implements AutoCloseable {
                             .formatted(second.port(), PostgreSqlServer.USER, PostgreSqlServer.PASSWORD),
                     "SELECT pg_reload_conf()");
         } else {
-            follow(first, second);
+            BinlogReplication.follow(first, second);
             run(first, "SET sql_log_bin = 0", "ALTER USER " + ACCOUNT + " ACCOUNT UNLOCK");
         }
         awaitReplicated(second, first);
@@ -240,7 +290,7 @@ public final class SqlEndpoint implements AutoCloseable {
     }
 
     /** Returns the first value of the last query. */
-    private static String run(SqlServer server, String... statements) {
+    static String run(SqlServer server, String... statements) {
         return SetUpSql.run(server.jdbcUrl(""), "Could not configure " + server, connection -> {
             String value = "";
             try (Statement statement = connection.createStatement()) {
