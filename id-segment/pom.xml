@@ -47,6 +47,11 @@
     </dependency>
     <dependency>
       <groupId>io.coordkit</groupId>
+      <artifactId>id-snowflake</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>io.coordkit</groupId>
       <artifactId>id-store-redis</artifactId>
       <scope>test</scope>
     </dependency>

@@ -155,6 +155,14 @@ public final class Settings {
         return new TreeSet<>(values.keySet());
     }
 
+    /** Internal: applications should not call this method. */
+    public Map<String, String> unread() {
+        Map<String, String> unread = new TreeMap<>(defaults);
+        unread.putAll(values);
+        unread.keySet().removeAll(read);
+        return unread;
+    }
+
     /** Returns the part of each key before its first dot, for example {@code locks} for the key {@code locks.uri}. */
     public Set<String> names() {
         Set<String> names = new TreeSet<>();

@@ -7,11 +7,12 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Collects and logs the stores of an application, and keeps the polls of their tables. Thread-safe. */
+/** Collects and logs the stores of an application, and keeps what its parts share of them. Thread-safe. */
 public final class Stores {
 
     private static final Logger log = LoggerFactory.getLogger(Stores.class);
@@ -19,6 +20,7 @@ public final class Stores {
     private final Map<String, StoreUse> uses = new ConcurrentHashMap<>();
     private final Map<String, String> addresses = new ConcurrentHashMap<>();
     private final Map<DataSource, Map<String, SharedPoll>> polls = Collections.synchronizedMap(new IdentityHashMap<>());
+    private final Map<Class<?>, Object> shared = new ConcurrentHashMap<>();
 
     /** Tells the address behind a value such as {@code app:redis}. Data sources tell their own. */
     public void locate(String client, String address) {
@@ -41,6 +43,11 @@ public final class Stores {
     public SharedPoll pollOf(DataSource source, String qualifiedName) {
         return polls.computeIfAbsent(source, first -> new ConcurrentHashMap<>())
                 .computeIfAbsent(qualifiedName, first -> new SharedPoll(System::nanoTime));
+    }
+
+    /** Returns the application's only object of a type. */
+    public <T> T shared(Class<T> type, Supplier<T> create) {
+        return type.cast(shared.computeIfAbsent(type, first -> create.get()));
     }
 
     public void add(StoreUse use) {

@@ -62,6 +62,15 @@ public interface CoordEvent {
      */
     record IdRangeAllocated(String tag, long from, long to, Duration took) implements CoordEvent {}
 
+    /**
+     * A segment generator has found that the counter in its store went back, as after a failover to a lagging replica.
+     * The generator skips ahead, but duplicate IDs may have been issued.
+     *
+     * @param expected the lowest ID with which the next range should have begun
+     * @param found the ID with which it began
+     */
+    record IdCounterWentBack(String tag, long expected, long found) implements CoordEvent {}
+
     /** A caller had to wait for an id, because the generator waited for its clock or for a new range of ids. */
     record IdStalled(String tag, String reason, Duration waited) implements CoordEvent {}
 

@@ -27,6 +27,8 @@ import org.slf4j.LoggerFactory;
  *   <li>From MariaDB 12.3, the binary log can itself be stored in InnoDB.
  * </ul>
  *
+ * <p>To keep commits after a failover, MySQL and MariaDB need semi-synchronous replication.
+ *
  * <p><b>PostgreSQL</b> keeps acknowledged commits, unless {@code synchronous_commit} is {@code off}. To keep them also
  * when the whole machine fails, {@code fsync} and {@code full_page_writes} must be on. To keep them after a failover,
  * the primary must wait for a standby ({@code synchronous_standby_names}).

@@ -11,4 +11,12 @@ public interface CounterSource {
 
     /** Returns one counter for each store that has allocated a range of the tag. */
     List<RangeCounter> counters(String tag);
+
+    /**
+     * Returns n if the ranges have one size, and each of n ascending counters allocates every n-th range. Otherwise
+     * returns 0.
+     */
+    default int interleavedCounters() {
+        return 0;
+    }
 }

@@ -8,12 +8,23 @@ import io.coordkit.config.internal.SpellingSuggestion;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.IdViews;
 import io.coordkit.id.internal.RangeCounter;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * With {@code Coordkit.on}, one line moves the ids of a tag from the application's database to another store. That store
- * would begin at 1 again. This class refuses such a move.
+ * would begin at 1 again. This class refuses such a move. Call it after the new store has opened.
  */
 final class MovedIds {
+    private static final Logger log = LoggerFactory.getLogger(MovedIds.class);
+    private static final String DEFAULT_TABLE = "id-generator";
+    private static final List<String> TABLES = List.of(DEFAULT_TABLE, "leaf-alloc", "auto-increment");
+
     private MovedIds() {}
 
     static void refuseRepeats(String tag, PartSettings settings) {
@@ -26,28 +37,61 @@ final class MovedIds {
                 || SegmentSetting.FLOOR.find(ids).orElse(store).equals(PartSettings.DATABASE)) {
             return;
         }
-        long before;
-        try {
-            before = next(tag, onDatabase(tag, settings.service().onlySettings()));
-        } catch (ConfigurationException neverUsed) { // the module or the table is missing
+        Map<String, Long> onDatabase =
+                nextInEachTable(tag, onDatabase(tag, settings), settings.service().missingIdTables);
+        long before = highest(onDatabase);
+        if (before <= 1) {
             return;
         }
-        if (before > 1 && next(tag, settings.service().onlySettings()) < before) {
-            throw new ConfigurationException("The ids of '" + tag + "' would repeat. The application's database has"
-                    + " given out the ids up to " + (before - 1) + ", and " + ids.fullKey("store") + " names a store"
-                    + " that is not so far yet. See 'Changing the source of ids' in docs/reference/ids.md");
+        long own = next(tag, new PartSettings(settings.service().onlySettings()).of("ids." + tag));
+        // In a SQL database, a new counter starts above those in the other tables.
+        long start =
+                own > 0 ? own : highest(nextInEachTable(tag, settings.service().onlySettings(), new HashSet<>()));
+        if (start >= before) {
+            return;
         }
+        String problem = "The application's database has given out the ids up to " + (before - 1) + ", and "
+                + ids.fullKey("store") + " names a store that is not so far yet. See 'Changing the source of ids' in"
+                + " docs/reference/ids.md";
+        if (own == 0 || own < onDatabase.getOrDefault(DEFAULT_TABLE, 0L)) {
+            throw new ConfigurationException("The ids of '" + tag + "' would repeat. " + problem);
+        }
+        log.warn("The IDs of '{}' may repeat. {}", tag, problem);
     }
 
-    private static ServiceDescription onDatabase(String tag, ServiceDescription copy) {
+    private static ServiceDescription onDatabase(String tag, PartSettings settings) {
+        ServiceDescription copy = settings.service().onlySettings();
         copy.values
                 .keySet()
                 .removeIf(key -> key.startsWith("ids." + tag + ".") && !key.matches(".*\\.(type|daily-digits|zone)"));
         return copy;
     }
 
-    private static long next(String tag, ServiceDescription service) {
-        try (IdView view = IdViews.open(tag, new PartSettings(service).of("ids." + tag))) {
+    /** @param missing the kinds of tables not to look for. Gets those that are not found */
+    private static Map<String, Long> nextInEachTable(String tag, ServiceDescription copy, Set<String> missing) {
+        Map<String, Long> next = new HashMap<>();
+        for (String table : TABLES) {
+            copy.values.put("ids." + tag + ".table", table);
+            copy.values.put("ids." + tag + ".floor.table", table);
+            try {
+                if (!missing.contains(table)) {
+                    next.put(table, next(tag, new PartSettings(copy).of("ids." + tag)));
+                }
+            } catch (ConfigurationException | IllegalArgumentException neverUsed) {
+                // The module or the table is missing, or the store allows no such table.
+                missing.add(table);
+            }
+        }
+        return next;
+    }
+
+    private static long highest(Map<String, Long> next) {
+        return next.values().stream().reduce(0L, Math::max);
+    }
+
+    /** Returns 0 if the store has no counter. */
+    private static long next(String tag, Settings settings) {
+        try (IdView view = IdViews.open(tag, settings)) {
             return view.counters().stream().mapToLong(RangeCounter::next).max().orElse(0);
         }
     }

@@ -10,6 +10,7 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /**
@@ -81,6 +82,11 @@ public final class PartContext {
         return service.stores;
     }
 
+    /** Returns the only object of a type for all parts of one kit or Spring application. */
+    public <T> T shared(Class<T> type, Supplier<T> create) {
+        return service.stores.shared(type, create);
+    }
+
     /** Returns true only once for all parts of a kit, so that they do not all log the same advice. */
     public boolean isFirstToReport(String advice) {
         return service.reported.add(advice);
@@ -129,6 +135,13 @@ public final class PartContext {
         if (!uri.matches("(?is)\\s*(jdbc:|-\\s).*") && !(settings.client(uri).orElse(null) instanceof DataSource)) {
             service.stores.add(StoreUse.ofKeys(part, service.stores.address(uri), settings, keyStart));
         }
+    }
+
+    /** Reports that this part uses the stores that another part has opened. */
+    public void usesStoresOf(PartContext opener) {
+        service.stores.all().stream()
+                .filter(use -> use.part().equals(opener.part))
+                .forEach(use -> service.stores.add(new StoreUse(part, use.address(), use.data())));
     }
 
     /** Reports qualified names, separated by commas. They replace earlier ones in this database. */

@@ -135,8 +135,9 @@ public record PartOpener(PartSettings settings) {
     }
 
     Prepared prepare(PartKey<?> key) {
-        if (key.type() == IdGenerator.class && settings.service().database != null) {
-            MovedIds.refuseRepeats(ServiceDescription.partOfAKey("tag", IdTags.require(key.tag())), settings);
+        boolean mayHaveMoved = key.type() == IdGenerator.class && settings.service().database != null;
+        if (mayHaveMoved) {
+            IdTags.require(key.tag());
         }
         PartProvider<?> provider = provider(key);
         Settings own = settings.of(key.name());
@@ -149,6 +150,9 @@ public record PartOpener(PartSettings settings) {
                     provider.prepare(own, settings.service().observer.guarded(), opened);
             if (!(provider instanceof OneStepProvider)) {
                 own.refuseUnread();
+            }
+            if (mayHaveMoved) {
+                MovedIds.refuseRepeats(key.tag(), settings);
             }
             return new Prepared(starter, opened);
         });

@@ -3,11 +3,13 @@ package io.coordkit.internal.assembly;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.CommonSetting;
+import io.coordkit.config.internal.IdKeys;
 import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.config.internal.ParticipantSetting;
 import io.coordkit.config.internal.SegmentSetting;
 import io.coordkit.config.internal.SpellingSuggestion;
 import io.coordkit.id.internal.IdView;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.internal.NamedLogs;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -17,10 +19,16 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.Collectors;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Gives each part of a service its settings, with the defaults that follow from the rest of the description. */
 public record PartSettings(ServiceDescription service, PartContext.Purpose purpose) {
     static final String DATABASE = "app:database";
+
+    private static final String IDS = "ids.";
+    private static final Logger log = LoggerFactory.getLogger(PartSettings.class);
 
     private static final List<String> PARTS =
             List.of("locks", "ids", "tcc", "two-phase", "outbox", "sagas", "participants");
@@ -44,19 +52,17 @@ public record PartSettings(ServiceDescription service, PartContext.Purpose purpo
         all.refuseUnread();
         all.below("participants").refuseNamesOtherThan(ParticipantSetting.TABLE.names());
 
-        refuseDots(all.below("two-phase.databases"), "a database", "jdbc-url");
+        refuseDots(all.below("two-phase.databases"));
     }
 
-    /** Otherwise {@code shop.order.type} would cause a complaint that {@code shop.type} is missing. */
-    private static void refuseDots(Settings named, String what, String required) {
-        Set<String> keys = named.keys();
+    /** Otherwise {@code shop.eu.jdbc-url} would cause a complaint that {@code shop.jdbc-url} is missing. */
+    private static void refuseDots(Settings databases) {
+        Set<String> keys = databases.keys();
         for (String key : keys) {
             String[] words = key.split("\\.", -1);
-            if (words.length > 2
-                    && !words[1].equals(SegmentSetting.FLOOR.name())
-                    && !keys.contains(words[0] + "." + required)) {
-                throw new ConfigurationException("Unknown setting " + named.fullKey(key) + ". The name of " + what
-                        + " cannot have a dot here. Use a hyphen");
+            if (words.length > 2 && !keys.contains(words[0] + ".jdbc-url")) {
+                throw new ConfigurationException("Unknown setting " + databases.fullKey(key)
+                        + ". The name of a database cannot have a dot here. Use a hyphen");
             }
         }
     }
@@ -68,8 +74,35 @@ public record PartSettings(ServiceDescription service, PartContext.Purpose purpo
 
     /** The starter finds tags itself, because Spring can mark the end of a name. */
     Set<String> tags() {
-        refuseDots(all().below("ids"), "a tag", "type");
-        return all().below("ids").names();
+        Settings ids = all().below("ids");
+        Set<String> keys = ids.keys();
+        for (String key : keys) {
+            String tag = IdKeys.tagOf(key, keys);
+            String[] words = key.substring(tag.length()).split("\\.", -1);
+            if (words.length == 1) {
+                log.warn(
+                        "The setting {} is ignored, because it names no sequence. Each sequence has its own settings,"
+                                + " such as coordkit.ids.order.table",
+                        LogText.excerpt(ids.fullKey(key)));
+            } else if (words.length > 2
+                    && !words[1].equals(SegmentSetting.FLOOR.name())
+                    && !keys.contains(tag + ".type")) {
+                throw new ConfigurationException("Unknown setting " + ids.fullKey(key)
+                        + ". If the sequence's name has a dot, also set "
+                        + ids.fullKey(key.replaceFirst("(\\.floor)?\\.[^.]*$", ".type")));
+            }
+        }
+        return IdKeys.tags(keys);
+    }
+
+    /** For a sequence without settings: returns a configured one whose name differs only by a slip of the finger. */
+    public Optional<String> tagMeantBy(String tag) {
+        Set<String> configured = IdKeys.tags(all().below("ids").keys());
+        return configured.contains(tag)
+                ? Optional.empty()
+                : configured.stream()
+                        .filter(known -> SpellingSuggestion.isMisspelling(tag, known))
+                        .findFirst();
     }
 
     /** Empty for a service without a name. */
@@ -118,18 +151,37 @@ public record PartSettings(ServiceDescription service, PartContext.Purpose purpo
     /** Returns the settings below a name such as {@code locks}, {@code ids.order} or {@code participants}. */
     public Settings of(String part) {
         Settings all = all();
-        Settings own = all.below(part).withContext(new PartContext(service, part, purpose));
+        Settings named = part.startsWith(IDS) ? ofSequence(part) : all;
+        Settings own = named.below(part).withContext(new PartContext(service, part, purpose));
         Map<String, String> defaults = shared(all);
         if (part.equals("tcc") || part.equals("two-phase")) {
             defaults.put("home", home(part));
         }
         if (service.database != null) {
-            if (part.startsWith("ids.")) {
+            if (part.startsWith(IDS)) {
                 addDefault(defaults, part, List.of("type"), IdView.SEGMENT);
             }
-            addDefault(defaults, part, keysOfStore(part, all.below(part)), DATABASE);
+            addDefault(defaults, part, keysOfStore(part, named.below(part)), DATABASE);
         }
         return own.withDefaults(defaults);
+    }
+
+    /** Leaves out the keys of other sequences, such as those of {@code shop.order} for {@code shop}. */
+    private Settings ofSequence(String part) {
+        Map<String, Object> values = new TreeMap<>();
+        service.values.forEach((key, value) -> {
+            if (key.startsWith(part + ".")) {
+                values.put(key, value);
+            }
+        });
+        Set<String> keys =
+                values.keySet().stream().map(key -> key.substring(IDS.length())).collect(Collectors.toSet());
+        values.keySet()
+                .removeIf(key -> IDS.length()
+                                + IdKeys.tagOf(key.substring(IDS.length()), keys)
+                                        .length()
+                        > part.length());
+        return new Settings(ServiceDescription.PREFIX, values).withClients(service.clients);
     }
 
     /** A key with a blank value counts as set. The part then refuses it, so a missing variable moves nothing. */
@@ -141,7 +193,7 @@ public record PartSettings(ServiceDescription service, PartContext.Purpose purpo
 
     /** Returns the key that names a part's durable store, followed by its alternatives. */
     private static List<String> keysOfStore(String part, Settings own) {
-        return switch (part.startsWith("ids.")
+        return switch (part.startsWith(IDS)
                 ? SpellingSuggestion.plain(CommonSetting.ID_TYPE.find(own).orElse(IdView.SEGMENT))
                 : part) {
             case "locks" -> List.of("uri");

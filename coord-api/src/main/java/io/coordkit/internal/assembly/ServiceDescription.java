@@ -62,6 +62,9 @@ public final class ServiceDescription {
     /** See {@link PartContext#isFirstToReport}. */
     final Set<String> reported = ConcurrentHashMap.newKeySet();
 
+    /** The kinds of ID tables that {@link MovedIds} has not found in {@link #database}. */
+    final Set<String> missingIdTables = ConcurrentHashMap.newKeySet();
+
     /** The keys lack {@link #PREFIX}. */
     final Map<String, Object> values = new TreeMap<>();
 
@@ -236,7 +239,7 @@ public final class ServiceDescription {
     }
 
     /** For a name in the middle of the key of a setting, where a dot ends it. */
-    static String partOfAKey(String what, String name) {
+    private static String partOfAKey(String what, String name) {
         if (name.contains(".")) {
             throw new ConfigurationException(
                     "The " + what + " '" + name + "' has a dot in its name. Coordkit.on takes only names without dots");

@@ -22,6 +22,7 @@ public enum Runbook {
     MESSAGE("a-message-is-stuck"),
     BACKLOG("the-backlog-grows"),
     IDS("ids-stop-or-run-out"),
+    ID_COUNTER("an-id-counter-went-back"),
     APPLICATION_CODE("your-code-has-failed"),
     INTERNAL_TASK("an-internal-task-has-failed");
 

@@ -347,8 +347,8 @@ public interface Dialect {
     /** Whether a table that another connection is creating can be seen before its keys exist. */
     boolean showsUnfinishedTables();
 
-    /** The definition of a table whose only column numbers its rows, as it follows the table's name. */
-    String numberedRows(String column);
+    /** The definition of a table whose only column numbers its rows from {@code first}, as it follows the table's name. */
+    String numberedRows(String column, long first);
 
     /** Adds a row to such a table, and returns its number. Empty if the insert shows that the table has a greater one. */
     Optional<Long> insertNumbered(Statements sql, QualifiedTable table, String column) throws SQLException;

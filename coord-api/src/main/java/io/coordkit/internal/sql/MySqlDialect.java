@@ -117,6 +117,11 @@ enum MySqlDialect implements Dialect {
                     + " them transaction decisions or ids. Its settings are " + settings + ". Run " + remedy
                     + " and set the same in the server's configuration file");
         }
+        if ("ON".equalsIgnoreCase(settings.get("log_bin"))) {
+            MySqlReplication.ifReadable(sql)
+                    .flatMap(state -> state.risk(database))
+                    .ifPresent(warnings);
+        }
     }
 
     /** Settings that this version of the server does not have are missing. */
@@ -125,10 +130,15 @@ enum MySqlDialect implements Dialect {
     }
 
     private static Map<String, String> variables(Statements sql, String scope, String... names) throws SQLException {
+        return show(sql, scope + " VARIABLES", names);
+    }
+
+    /** Returns variables or status values by their names in lower case. */
+    static Map<String, String> show(Statements sql, String what, String... names) throws SQLException {
         Map<String, String> settings = new TreeMap<>();
         sql.list(
                         row -> Map.entry(row.getString(1), String.valueOf(row.getString(2))),
-                        "SHOW " + scope + " VARIABLES WHERE Variable_name IN ('" + String.join("', '", names) + "')")
+                        "SHOW " + what + " WHERE Variable_name IN ('" + String.join("', '", names) + "')")
                 .forEach(each -> settings.put(each.getKey().toLowerCase(Locale.ROOT), each.getValue()));
         return settings;
     }
@@ -707,8 +717,8 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
-    public String numberedRows(String column) {
-        return "(" + column + " BIGINT NOT NULL AUTO_INCREMENT PRIMARY KEY) ENGINE = InnoDB";
+    public String numberedRows(String column, long first) {
+        return "(" + column + " BIGINT NOT NULL AUTO_INCREMENT PRIMARY KEY) ENGINE = InnoDB AUTO_INCREMENT = " + first;
     }
 
     /** With the SQL mode {@code NO_AUTO_VALUE_ON_ZERO}, {@code DEFAULT} would store 0. */

@@ -120,6 +120,19 @@ public final class TableCatalog {
         return table;
     }
 
+    /**
+     * Returns the table of that name if it exists and has these columns. Unlike {@link #find}, this does not add the
+     * table to {@link #names}.
+     */
+    public Optional<QualifiedTable> existing(Statements sql, String name, List<String> columns) throws SQLException {
+        for (String schema : schemas) {
+            if (dialect.columns(sql, in(schema, name)).keySet().containsAll(columns)) {
+                return Optional.of(in(schema, name));
+            }
+        }
+        return Optional.empty();
+    }
+
     private QualifiedTable in(String schema, String name) {
         String qualified = dialect.quote(schema) + "." + name;
         return new QualifiedTable(schema, name, qualified, isChosen ? qualified : name);

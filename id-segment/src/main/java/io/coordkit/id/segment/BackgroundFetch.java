@@ -5,6 +5,7 @@ import io.coordkit.internal.concurrent.Backoff;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Runbook;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
@@ -33,6 +34,7 @@ final class BackgroundFetch {
     private final Condition changed;
     private final LongSupplier wanted;
     private final Consumer<Segment> onFetched;
+    private final Runnable onLoss;
     private @Nullable RuntimeException failure;
     private int failures;
     /** True while a fetch is running or scheduled, including the pauses between repeated calls. */
@@ -46,6 +48,7 @@ final class BackgroundFetch {
      * @param changed signalled after each call to the allocator
      * @param wanted returns the number of ids to request
      * @param onFetched receives each fetched range; called with the lock held
+     * @param onLoss runs if the store has lost writes; called without the lock
      */
     BackgroundFetch(
             String tag,
@@ -54,7 +57,8 @@ final class BackgroundFetch {
             Lock lock,
             Condition changed,
             LongSupplier wanted,
-            Consumer<Segment> onFetched) {
+            Consumer<Segment> onFetched,
+            Runnable onLoss) {
         this.tag = tag;
         this.ranges = ranges;
         this.fetchExecutor = fetchExecutor;
@@ -62,6 +66,7 @@ final class BackgroundFetch {
         this.changed = changed;
         this.wanted = wanted;
         this.onFetched = onFetched;
+        this.onLoss = onLoss;
     }
 
     /** Starts a fetch in the background. Does nothing if one is already active. */
@@ -95,11 +100,12 @@ final class BackgroundFetch {
         } finally {
             lock.unlock();
         }
-        Segment fetched = null;
+        Optional<Segment> fetched = Optional.empty();
         // Reported to callers if the allocator throws an Error, which is not caught here.
         RuntimeException thrown = new IllegalStateException("the call to the allocator ended with an error");
         try {
-            fetched = ranges.next(size);
+            fetched = ranges.next(size, onLoss);
+            thrown = null;
         } catch (CoordException e) {
             thrown = e;
         } catch (RuntimeException e) {
@@ -114,15 +120,15 @@ final class BackgroundFetch {
         }
     }
 
-    private void finish(@Nullable Segment fetched, RuntimeException thrown) {
+    private void finish(Optional<Segment> fetched, @Nullable RuntimeException thrown) {
         lock.lock();
         try {
             calling = false;
-            if (fetched != null) {
-                active = false;
+            if (thrown == null) {
                 failure = null;
                 failures = 0;
-                onFetched.accept(fetched);
+                active = fetched.isEmpty() && !closed && fetchExecutor.run(this::fetch, 0);
+                fetched.ifPresent(onFetched);
             } else {
                 failed(thrown);
             }
@@ -143,9 +149,13 @@ final class BackgroundFetch {
                 repeat && fetchExecutor.run(this::fetch, BACKOFF.after(failures).toNanos());
     }
 
-    /** Stops fetching. If a call to the allocator is still running, waits for its end, but for at most two seconds. */
-    void close() {
+    /** Starts no further call to the allocator. */
+    void stop() {
         closed = true;
+    }
+
+    /** If a call to the allocator is still running, waits for its end, but for at most two seconds. */
+    void awaitCall() {
         try {
             long remaining = MAX_CLOSING.toNanos();
             while (calling && remaining > 0) {

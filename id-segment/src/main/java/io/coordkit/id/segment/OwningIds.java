@@ -1,13 +1,12 @@
 package io.coordkit.id.segment;
 
 import io.coordkit.id.IdGenerator;
-import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.IdViews;
 import java.util.List;
 
-/** A generator that, when closed, also closes the {@link Segments} and the allocator that were created only for it. */
-record OwningIds(IdGenerator ids, Segments segments, RangeAllocator allocator) implements IdGenerator, IdView.Source {
+/** A generator that, when closed, also closes the {@link Segments} that were created only for it. */
+record OwningIds(IdGenerator ids, Segments segments) implements IdGenerator, IdView.Source {
     @Override
     public String tag() {
         return ids.tag();
@@ -31,6 +30,5 @@ record OwningIds(IdGenerator ids, Segments segments, RangeAllocator allocator) i
     @Override
     public void close() {
         segments.close();
-        allocator.close();
     }
 }

@@ -26,6 +26,9 @@ import java.util.function.LongSupplier;
  * can also be gaps. A generator that closes returns its unused ids to the store, which accepts them only if no later
  * range was allocated. If a process dies, its unused ids are never issued.
  *
+ * <p>IDs can repeat if the store loses writes, as in a failover to an asynchronous replica. A generator that sees its
+ * counter go back logs an error, drops its fetched IDs, and skips ahead. Other generators may notice nothing.
+ *
  * <p><b>How.</b> In strict mode, each id costs one atomic addition. In striped mode, a thread needs one atomic addition
  * to take many ids of a range for itself. At the middle and the end of a range, the generator measures how fast ids are
  * used. If the remaining ids last for less than {@link SegmentOptions#runway}, a background task fetches another range.
@@ -65,9 +68,18 @@ public final class SegmentIds implements PrefetchedIds {
     public static IdGenerator over(
             String tag, RangeAllocator allocator, SegmentOptions options, CoordObserver observer) {
         FetchExecutor fetchExecutor = new FetchExecutor();
-        return over(tag, allocator, options, observer, System::nanoTime, fetchExecutor, fetchExecutor::close);
+        return over(
+                tag,
+                allocator,
+                options,
+                observer,
+                System::nanoTime,
+                fetchExecutor,
+                Long.MAX_VALUE,
+                fetchExecutor::close);
     }
 
+    /** @param limit the first ID that the caller cannot use */
     static PrefetchedIds over(
             String tag,
             RangeAllocator allocator,
@@ -75,26 +87,17 @@ public final class SegmentIds implements PrefetchedIds {
             CoordObserver observer,
             LongSupplier ticker,
             FetchExecutor fetchExecutor,
+            long limit,
             Runnable onClose) {
-        SegmentSupply supply = supply(tag, allocator, options, observer, ticker, fetchExecutor);
+        IdTags.require(tag);
+        requireOrder(tag, allocator, options);
+        CoordObserver guarded = observer.guarded();
+        RangeFetch fetch = new RangeFetch(tag, allocator, guarded, ticker, limit);
+        SegmentSupply supply = new SegmentSupply(tag, fetch, options, guarded, ticker, fetchExecutor);
         return switch (options.mode()) {
             case STRICT -> new SegmentIds(tag, supply, onClose);
             case STRIPED -> new StripedIds(tag, supply, onClose);
         };
-    }
-
-    private static SegmentSupply supply(
-            String tag,
-            RangeAllocator allocator,
-            SegmentOptions options,
-            CoordObserver observer,
-            LongSupplier ticker,
-            FetchExecutor fetchExecutor) {
-        IdTags.require(tag);
-        requireOrder(tag, allocator, options);
-        CoordObserver guarded = observer.guarded();
-        RangeFetch fetch = new RangeFetch(tag, allocator, guarded, ticker);
-        return new SegmentSupply(tag, fetch, options, guarded, ticker, fetchExecutor);
     }
 
     static void requireOrder(String tag, RangeAllocator allocator, SegmentOptions options) {

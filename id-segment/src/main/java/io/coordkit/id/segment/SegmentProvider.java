@@ -25,8 +25,8 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * Creates generators of type {@code segment}, see {@link SegmentIds}. Each generator has its own
- * {@link RangeAllocator}, which is closed with the generator.
+ * Creates generators of type {@code segment}, see {@link SegmentIds}. The generators of one application
+ * share a {@link RangeAllocator} if their settings for the store are equal. It is closed with the last of them.
  */
 public final class SegmentProvider implements IdGeneratorProvider, IdViews.Provider, PartProvider.OfIds {
 
@@ -51,13 +51,15 @@ public final class SegmentProvider implements IdGeneratorProvider, IdViews.Provi
             SegmentOptions options = SegmentOptions.of(settings);
             Optional<Integer> digits = SegmentSetting.DAILY_DIGITS.find(settings);
             ZoneId zone = SegmentSetting.ZONE.convert(settings, SegmentProvider::zone);
-            RangeAllocator allocator = allocator(settings, digits);
-            opened.push(allocator::close);
-            Segments segments = Segments.over(allocator, options, observer);
+            Settings ofStore = ofStore(settings, digits);
+            SharedStores.Use use = SharedStores.join(ofStore, () -> allocator(ofStore));
+            opened.push(use.leave());
+            Segments segments = Segments.on(
+                    use.store(), options, new NewSequenceLog(tag, settings.context(), observer), use.leave());
             opened.push(segments::close);
             Supplier<IdGenerator> ids =
                     () -> digits.map(count -> segments.daily(tag, zone, count)).orElseGet(() -> segments.ids(tag));
-            return () -> new OwningIds(explained(tag, ids), segments, allocator);
+            return () -> new OwningIds(explained(tag, ids), segments);
         });
     }
 
@@ -74,7 +76,7 @@ public final class SegmentProvider implements IdGeneratorProvider, IdViews.Provi
     public IdView view(String tag, Settings settings) {
         Optional<Integer> digits = SegmentSetting.DAILY_DIGITS.find(settings);
         LazyStoreConnection<RangeAllocator> store =
-                new LazyStoreConnection<>(() -> allocator(settings, digits), RangeAllocator::close);
+                new LazyStoreConnection<>(() -> allocator(ofStore(settings, digits)), RangeAllocator::close);
         Function<String, IdView> viewOf =
                 name -> new SegmentView(name, () -> RangeCounter.of(store.get(), name), Optional.empty(), store::close);
         if (digits.isEmpty()) {
@@ -88,11 +90,13 @@ public final class SegmentProvider implements IdGeneratorProvider, IdViews.Provi
                 store::close);
     }
 
-    private static RangeAllocator allocator(Settings settings, Optional<Integer> digits) {
+    private static RangeAllocator allocator(Settings settings) {
         Setting<String> store = SegmentSetting.STORE.orAlias(settings, SegmentSetting.JDBC_URL);
-        Settings ofStore =
-                digits.map(count -> settings.withDefaults(sizesOfADay(count))).orElse(settings);
-        return store.open(settings, uri -> RangeAllocators.open(uri, ofStore));
+        return store.open(settings, uri -> RangeAllocators.open(uri, settings));
+    }
+
+    private static Settings ofStore(Settings settings, Optional<Integer> digits) {
+        return digits.map(count -> settings.withDefaults(sizesOfADay(count))).orElse(settings);
     }
 
     /**

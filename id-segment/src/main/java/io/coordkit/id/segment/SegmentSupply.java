@@ -13,10 +13,10 @@ import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
-import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +38,7 @@ final class SegmentSupply {
     private final String tag;
     private final RangeFetch ranges;
     private final BackgroundFetch fetch;
+    private final FetchExecutor fetchExecutor;
     private final Duration maxWait;
     private final boolean scarce;
     private final CoordObserver observer;
@@ -47,6 +48,8 @@ final class SegmentSupply {
     private final UsageRate rate;
     private long usedBefore;
     private boolean closed;
+    private final AtomicInteger losses = new AtomicInteger();
+    private volatile Runnable afterLoss = () -> {};
 
     SegmentSupply(
             String tag,
@@ -62,7 +65,19 @@ final class SegmentSupply {
         this.observer = observer;
         this.ticker = ticker;
         this.rate = new UsageRate(options.runway(), options.maxStep(), ticker.getAsLong());
-        this.fetch = new BackgroundFetch(tag, ranges, fetchExecutor, lock, changed, rate::idsToRequest, this::add);
+        this.fetch = new BackgroundFetch(
+                tag, ranges, fetchExecutor, lock, changed, rate::idsToRequest, this::add, this::dropAll);
+        this.fetchExecutor = fetchExecutor;
+    }
+
+    /** How often all segments were dropped. IDs that were claimed before this number changed must not be issued. */
+    int losses() {
+        return losses.get();
+    }
+
+    /** Sets a task that runs after each change of {@link #losses}. */
+    void afterLoss(Runnable task) {
+        afterLoss = task;
     }
 
     Segment current() {
@@ -279,9 +294,29 @@ final class SegmentSupply {
         fetchIfLow();
     }
 
+    /** Drops all segments, because a store that has lost writes may give their IDs to other processes too. */
+    private void dropAll() {
+        lock.lock();
+        try {
+            following.clear();
+            usedBefore += current.size() - retireCurrent().map(IdRange::size).orElse(0L);
+            losses.incrementAndGet();
+            afterLoss.run();
+        } finally {
+            lock.unlock();
+        }
+    }
+
+    /** Ends the current segment, and returns its unused IDs. The caller must hold the lock. */
+    private Optional<IdRange> retireCurrent() {
+        Optional<IdRange> unused = current.drain();
+        current = Segment.empty();
+        return unused;
+    }
+
     /**
-     * Ends all waiting calls with an exception, and returns the unused ids to the store. If the allocator is being
-     * called, waits briefly for the end of that call, so that the caller can then close the allocator.
+     * Ends all waiting calls with an exception, and returns the unused ids to the store, as
+     * {@link FetchExecutor#runAtClose} says.
      *
      * @return false if this supply was already closed
      */
@@ -293,34 +328,30 @@ final class SegmentSupply {
             }
             closed = true;
             changed.signalAll();
-            fetch.close();
+            fetch.stop();
+            retireCurrent().map(Segment::of).ifPresent(following::addFirst);
+        } finally {
+            lock.unlock();
+        }
+        fetchExecutor.runAtClose(this::returnUnused);
+        return true;
+    }
+
+    /** First waits briefly for a running call to the allocator, so that the allocator can be closed afterwards. */
+    private void returnUnused() {
+        Deque<Segment> unused;
+        lock.lock();
+        try {
+            fetch.awaitCall();
+            unused = new ArrayDeque<>(following);
+            following.clear();
         } finally {
             lock.unlock();
         }
         // Starts with the newest segment, because the store accepts ids only if no later ids were allocated.
         boolean takenBack = true;
-        for (Segment segment = removeNewest(); segment != null; segment = removeNewest()) {
-            Optional<IdRange> tail = segment.drain();
-            takenBack = takenBack && (tail.isEmpty() || giveBack(tail.get()));
-        }
-        return true;
-    }
-
-    /**
-     * Removes and returns the newest segment. The current segment is the last one to be removed. Returns null if there
-     * is none.
-     */
-    private @Nullable Segment removeNewest() {
-        lock.lock();
-        try {
-            Segment newest = following.pollLast();
-            if (newest == null && current.size() > 0) {
-                newest = current;
-                current = Segment.empty();
-            }
-            return newest;
-        } finally {
-            lock.unlock();
+        while (takenBack && !unused.isEmpty()) {
+            takenBack = giveBack(unused.removeLast().drain().orElseThrow());
         }
     }
 

@@ -28,7 +28,8 @@ public final class Segments implements AutoCloseable {
     private final CoordObserver observer;
     private final InstantSource clock;
     private final LongSupplier ticker;
-    private final FetchExecutor fetchExecutor = new FetchExecutor();
+    private final FetchExecutor fetchExecutor;
+    private final Runnable onClose;
     private final Map<String, PrefetchedIds> open = new ConcurrentHashMap<>();
     private final Set<DailyIds> daily = ConcurrentHashMap.newKeySet();
     private final AtomicBoolean closed = new AtomicBoolean();
@@ -38,7 +39,11 @@ public final class Segments implements AutoCloseable {
             SegmentOptions options,
             CoordObserver observer,
             InstantSource clock,
-            LongSupplier ticker) {
+            LongSupplier ticker,
+            FetchExecutor fetchExecutor,
+            Runnable onClose) {
+        this.fetchExecutor = fetchExecutor;
+        this.onClose = onClose;
         this.allocator = allocator;
         this.options = options;
         this.observer = observer;
@@ -63,7 +68,21 @@ public final class Segments implements AutoCloseable {
             InstantSource clock,
             LongSupplier ticker) {
         SegmentIds.requireOrder("*", allocator, options);
-        return new Segments(allocator, options, observer, clock, ticker);
+        FetchExecutor own = new FetchExecutor();
+        return new Segments(allocator, options, observer, clock, ticker, own, own::close);
+    }
+
+    /** Creates an instance on a store that other sequences may use too. Closing the instance runs {@code leave}. */
+    static Segments on(SharedStore store, SegmentOptions options, CoordObserver observer, Runnable leave) {
+        SegmentIds.requireOrder("*", store.allocator(), options);
+        return new Segments(
+                store.allocator(),
+                options,
+                observer,
+                InstantSource.system(),
+                System::nanoTime,
+                store.executor(),
+                leave);
     }
 
     /**
@@ -74,11 +93,11 @@ public final class Segments implements AutoCloseable {
      */
     public IdGenerator ids(String tag) {
         requireOpen();
-        return open.computeIfAbsent(tag, any -> generator(tag, options, () -> open.remove(tag)));
+        return open.computeIfAbsent(tag, any -> generator(tag, options, Long.MAX_VALUE, () -> open.remove(tag)));
     }
 
-    private PrefetchedIds generator(String tag, SegmentOptions its, Runnable onClose) {
-        return SegmentIds.over(tag, allocator, its, observer, ticker, fetchExecutor, onClose);
+    private PrefetchedIds generator(String tag, SegmentOptions its, long limit, Runnable afterClose) {
+        return SegmentIds.over(tag, allocator, its, observer, ticker, fetchExecutor, limit, afterClose);
     }
 
     /**
@@ -113,7 +132,8 @@ public final class Segments implements AutoCloseable {
                 digits,
                 clock,
                 options.runway(),
-                day -> generator(day, dailyOptions, () -> {}), // DailyIds closes it after midnight
+                // DailyIds closes it after midnight.
+                day -> generator(day, dailyOptions, DailyIds.powerOfTen(digits), () -> {}),
                 fetchExecutor,
                 daily::remove);
         daily.add(ids);
@@ -142,7 +162,7 @@ public final class Segments implements AutoCloseable {
         if (closed.compareAndSet(false, true)) {
             daily.forEach(DailyIds::close);
             open.values().forEach(IdGenerator::close);
-            fetchExecutor.close();
+            onClose.run();
         }
     }
 }

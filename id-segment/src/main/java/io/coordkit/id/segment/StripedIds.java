@@ -2,6 +2,8 @@ package io.coordkit.id.segment;
 
 import io.coordkit.id.internal.IdView;
 import io.coordkit.internal.concurrent.Threads;
+import java.lang.invoke.VarHandle;
+import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -12,7 +14,10 @@ import org.jspecify.annotations.Nullable;
  * <p>A {@link ThreadLocal} keeps the block of each thread. Access to a {@link ThreadLocal} is slower than an atomic
  * operation, so a small array caches the blocks by thread id. Threads read and write this array without
  * synchronization. This is safe because each block has its owner in a final field, and only the owner takes ids from
- * the block. Thread-safe.
+ * the block.
+ *
+ * <p>If the supply drops its segments, the array is cleared. Each thread then finds that its block is outdated.
+ * Thread-safe.
  */
 final class StripedIds implements PrefetchedIds {
     private static final int MAX_BLOCK = 1024;
@@ -30,6 +35,7 @@ final class StripedIds implements PrefetchedIds {
         this.tag = tag;
         this.supply = supply;
         this.onClose = onClose;
+        supply.afterLoss(() -> Arrays.fill(cache, null));
     }
 
     /** The remaining ids of one thread. No other thread uses them. */
@@ -37,6 +43,7 @@ final class StripedIds implements PrefetchedIds {
         private final Thread owner;
         private long next;
         private long end;
+        private int losses;
 
         private Block(Thread owner) {
             this.owner = owner;
@@ -64,10 +71,15 @@ final class StripedIds implements PrefetchedIds {
         }
         Block block = blocks.get();
         cache[(int) thread.getId() & (CACHE_SIZE - 1)] = block;
-        if (block.next >= block.end || closed) {
+        VarHandle.fullFence(); // so either this thread sees a loss, or that loss clears the entry
+        if (remaining(block) == 0 || closed) {
             refill(block);
         }
         return block.next++;
+    }
+
+    private long remaining(Block block) {
+        return block.losses == supply.losses() ? block.end - block.next : 0;
     }
 
     private void refill(Block block) {
@@ -76,12 +88,14 @@ final class StripedIds implements PrefetchedIds {
         }
         Segment segment = supply.current();
         int size = blockSize(segment);
+        int losses = supply.losses();
         long offset = segment.claim(size);
         if (offset >= segment.size()) {
             long deadline = supply.deadline();
             while (offset >= segment.size()) {
                 segment = supply.awaitSegment(deadline);
                 size = blockSize(segment);
+                losses = supply.losses();
                 offset = segment.claim(size);
             }
         }
@@ -89,6 +103,7 @@ final class StripedIds implements PrefetchedIds {
         supply.checkSupply(segment, end);
         block.next = segment.id(offset);
         block.end = segment.id(end);
+        block.losses = losses;
     }
 
     private static int blockSize(Segment segment) {
@@ -104,7 +119,7 @@ final class StripedIds implements PrefetchedIds {
         int filled = 0;
         if (!closed && !Threads.isVirtual(Thread.currentThread())) {
             Block block = blocks.get();
-            filled = (int) Math.min(ids.length, block.end - block.next);
+            filled = (int) Math.min(ids.length, remaining(block));
             SegmentSupply.ascend(ids, 0, filled, block.next);
             block.next += filled;
         }

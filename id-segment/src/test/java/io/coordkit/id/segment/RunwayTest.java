@@ -38,6 +38,7 @@ class RunwayTest {
                 events::add,
                 nanos::get,
                 fetchExecutor,
+                Long.MAX_VALUE,
                 fetchExecutor::close);
     }
 

@@ -123,21 +123,6 @@ class SegmentIdsTest {
     }
 
     @Test
-    void rangesThatGoBack_areNotUsed() throws Exception {
-        take(10);
-        await(() -> events.stream()
-                        .filter(CoordEvent.IdRangeAllocated.class::isInstance)
-                        .count()
-                == 2);
-        allocator.nextFrom.set(1);
-        take(10);
-
-        // The third call returns 1 to 10 again, and the fourth 11 to 20. The fifth range is new.
-        assertThat(ids.next()).isEqualTo(21);
-        assertThat(allocator.calls.get()).isGreaterThanOrEqualTo(5);
-    }
-
-    @Test
     void defectOfTheAllocator_isReportedToTheCallerAtOnce_andNotToTheNext() {
         allocator.defectsToCome.set(1);
 

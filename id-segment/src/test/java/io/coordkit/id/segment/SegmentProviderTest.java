@@ -41,7 +41,9 @@ class SegmentProviderTest {
             assertThat(kit.ids("order").next()).isEqualTo(1);
         }
         try (Coordkit kit = open(Map.of("store", url, "table", "leaf-alloc"))) {
-            assertThat(kit.ids("order").next()).isEqualTo(1);
+            assertThat(kit.ids("order").next())
+                    .as("above the counter in id_generator")
+                    .isGreaterThan(1);
         }
         try (Coordkit kit = open(Map.of("store", url, "daily-digits", "6", "zone", "Asia/Karachi"))) {
             assertThat(Long.toString(kit.ids("order").next())).matches("20[0-9]{6}000001");

@@ -1,6 +1,8 @@
 package io.coordkit.micrometer;
 
 import io.coordkit.observe.CoordEvent;
+import io.coordkit.observe.CoordEvent.IdCounterWentBack;
+import io.coordkit.observe.CoordEvent.IdRangeAllocated;
 import io.coordkit.observe.CoordEvent.IdStalled;
 import io.coordkit.observe.CoordEvent.LockAcquired;
 import io.coordkit.observe.CoordEvent.LockLost;
@@ -35,6 +37,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * family</td></tr>
  * <tr><td>{@code coordkit.id.stalled}</td><td>timer</td><td>how long callers waited for an id, if they had to
  * wait</td><td>tag, reason</td></tr>
+ * <tr><td>{@code coordkit.id.regressions}</td><td>counter</td><td>how often the counter in an ID store went
+ * back</td><td></td></tr>
  * <tr><td>{@code coordkit.txn.decide}</td><td>timer</td><td>from the beginning of a transaction to its
  * decision</td><td>backend, outcome: {@code committed} or {@code aborted}</td></tr>
  * <tr><td>{@code coordkit.txn.finish}</td><td>timer</td><td>from the beginning until all participants have
@@ -122,6 +126,10 @@ public final class MicrometerObserver implements CoordObserver {
         } else if (event instanceof IdStalled stalled) {
             registry.timer("coordkit.id.stalled", "tag", stalled.tag(), "reason", stalled.reason())
                     .record(stalled.waited());
+        } else if (event instanceof IdRangeAllocated) {
+            registry.counter("coordkit.id.regressions"); // exists before the first one
+        } else if (event instanceof IdCounterWentBack) {
+            registry.counter("coordkit.id.regressions").increment();
         } else if (event instanceof TxnDecided decided) {
             registry.timer("coordkit.txn.decide", ofTransaction(decided.committed()))
                     .record(decided.sinceBegin());

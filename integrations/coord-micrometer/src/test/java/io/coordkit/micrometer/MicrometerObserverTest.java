@@ -63,6 +63,15 @@ class MicrometerObserverTest {
         assertThat(registry.get("coordkit.lock.lost").counter().count()).isEqualTo(1);
     }
 
+    @Test
+    void idCountersThatWentBack_areCounted_fromZero() {
+        observer.on(new CoordEvent.IdRangeAllocated("order", 1, 11, LONG));
+        assertThat(registry.get("coordkit.id.regressions").counter().count()).isZero();
+
+        observer.on(new CoordEvent.IdCounterWentBack("order", 11, 1));
+        assertThat(registry.get("coordkit.id.regressions").counter().count()).isOne();
+    }
+
     private double waiting() {
         return registry.get("coordkit.lock.waiting").gauge().value();
     }

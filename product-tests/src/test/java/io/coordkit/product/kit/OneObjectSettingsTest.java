@@ -16,6 +16,7 @@ import io.coordkit.lock.Locks;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.product.fixtures.Bookshop;
 import io.coordkit.product.fixtures.Database;
+import io.coordkit.product.fixtures.LoggedLines;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantSteps;
@@ -123,6 +124,31 @@ class OneObjectSettingsTest {
     }
 
     @Test
+    void idsThatMoveFromAnotherTableToEtcd_areRefusedIfNew_andOtherwiseGetAWarning() {
+        String etcd = "etcd://" + Servers.shared().etcd().address();
+        try (Coordkit kit = Coordkit.on(shop.pool)
+                .set("coordkit.ids." + name + ".table", "leaf-alloc")
+                .open()) {
+            kit.ids(name).fill(new long[50]);
+        }
+        assertThatThrownBy(() -> nextId(etcd)).hasMessageContainingAll("would repeat", "up to 50");
+
+        try (Bookshop other = new Bookshop(Database.H2);
+                Coordkit kit = Coordkit.on(other.pool)
+                        .set("coordkit.ids." + name + ".store", etcd)
+                        .open()) {
+            kit.ids(name).next();
+        }
+        try (LoggedLines log = new LoggedLines()) {
+            assertThat(nextId(etcd)).isEqualTo(2);
+            assertThat(log.with("may repeat")).hasSize(1);
+        }
+        assertThat(nextId(shop.pool.getJdbcUrl()))
+                .as("a new counter beside the old table")
+                .isEqualTo(51);
+    }
+
+    @Test
     void theSchemaOfAllParts_alsoHoldsForGuardsAndLaterParts() throws Exception {
         Jdbi.create(shop.pool).useHandle(db -> db.execute("CREATE SCHEMA KIT"));
         try (Coordkit kit = Coordkit.on(shop.pool)
@@ -203,7 +229,12 @@ class OneObjectSettingsTest {
                 mistake(
                         "different steps",
                         setup -> setup.participant(STOCK, Bookshop.stock()).serve(STOCK, Bookshop.stock())),
-                mistake("a tag cannot have a dot", setup -> setup.set("coordkit.ids.shop.order.type", "segment")),
+                mistake(
+                        "also set coordkit.ids.shop.order.type",
+                        setup -> setup.set("coordkit.ids.shop.order.step", "5")),
+                mistake(
+                        "Unknown setting coordkit.ids.b.steps",
+                        setup -> setup.set("coordkit.ids.a.type", "segment").set("coordkit.ids.b.steps", "5")),
                 mistake(
                         "a database cannot have a dot",
                         setup -> setup.set("coordkit.two-phase.databases.shop.eu.jdbc-url", "jdbc:h2:mem:")),

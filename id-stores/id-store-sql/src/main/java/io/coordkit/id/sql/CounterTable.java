@@ -31,6 +31,7 @@ final class CounterTable implements RangeTable {
     private final String name;
     private final String tagColumn;
     private final RangeNumbering numbering;
+    private final OtherCounters others;
     private final String select;
     private final String insert;
     // The version shows whether another client has updated the row since it was read. max_id is compared too, because a
@@ -44,12 +45,13 @@ final class CounterTable implements RangeTable {
      */
     private volatile long largest = Long.MAX_VALUE;
 
-    private CounterTable(QualifiedTable table, String tagColumn, boolean versioned, RangeNumbering numbering) {
+    private CounterTable(QualifiedTable table, SqlRangeTable kind, RangeNumbering numbering, OtherCounters others) {
+        this.others = others;
         this.table = table;
         this.name = table.shown();
-        this.tagColumn = tagColumn;
+        this.versioned = kind == SqlRangeTable.ID_GENERATOR;
+        this.tagColumn = versioned ? "biz_type" : "biz_tag";
         this.numbering = numbering;
-        this.versioned = versioned;
         // Other software may have left these columns NULL. A NULL version counts as 0, and a NULL max_id is refused.
         select = "SELECT " + tagColumn + ", COALESCE(max_id, -1), step, " + (versioned ? "COALESCE(version, 0)" : "0")
                 + " FROM " + table + " WHERE " + tagColumn + " = ?";
@@ -61,20 +63,20 @@ final class CounterTable implements RangeTable {
 
     /** @param create whether to create the table if it does not exist */
     static SqlClient.Start<CounterTable> classic(RangeNumbering numbering, boolean create) {
-        return (session, tables) -> new CounterTable(
-                        find(session, tables, "id_generator", create), "biz_type", true, numbering)
-                .checked(session, tables);
+        return start(SqlRangeTable.ID_GENERATOR, numbering, create);
     }
 
     static SqlClient.Start<CounterTable> leaf(RangeNumbering numbering, boolean create) {
-        return (session, tables) -> new CounterTable(
-                        find(session, tables, "leaf_alloc", create), "biz_tag", false, numbering)
-                .checked(session, tables);
+        return start(SqlRangeTable.LEAF_ALLOC, numbering, create);
     }
 
-    private static QualifiedTable find(SqlSession session, TableCatalog tables, String name, boolean create)
-            throws SQLException {
-        return create ? tables.create(session, name, CounterTable.class) : tables.find(session, name);
+    private static SqlClient.Start<CounterTable> start(SqlRangeTable kind, RangeNumbering numbering, boolean create) {
+        return (session, tables) -> {
+            String name = kind.tableName();
+            QualifiedTable table =
+                    create ? tables.create(session, name, CounterTable.class) : tables.find(session, name);
+            return new CounterTable(table, kind, numbering, new OtherCounters(tables, kind)).checked(session, tables);
+        };
     }
 
     @Override
@@ -116,18 +118,19 @@ final class CounterTable implements RangeTable {
     /**
      * Checks that the row of a tag, if it exists, was written with the same settings as those of this client.
      *
-     * @return the range that would come next; it is not allocated
+     * @return the last ID of the tag in the other ID tables of this database, or 0
      * @throws IdUnavailableException if the settings differ, or if the ids are used up
      */
-    Optional<IdRange> requireMatchingSettings(SqlSession session, String tag) throws SQLException {
-        return find(session, tag).map(row -> numbering.next(tag, row, 0));
+    long requireMatchingSettings(SqlSession session, String tag) throws SQLException {
+        var unused = find(session, tag).map(row -> numbering.next(tag, row, 0));
+        return others.last(session, tag);
     }
 
     @Override
-    public Optional<IdRange> take(SqlSession session, String tag, long wanted) throws SQLException {
+    public Optional<IdRange> take(SqlSession session, String tag, long wanted, long startAbove) throws SQLException {
         Optional<Row> row = find(session, tag);
         if (row.isEmpty()) {
-            boolean isDuplicate = !insert(session, tag);
+            boolean isDuplicate = !insert(session, tag, Math.max(startAbove, others.startOfNew(session, tag)));
             row = find(session, tag);
             if (isDuplicate && row.isEmpty() && read(session, tag).isEmpty()) {
                 SequenceChecks.refuseNewTag(session, tag, table);
@@ -138,6 +141,7 @@ final class CounterTable implements RangeTable {
         }
         Row found = row.get();
         IdRange range = next(session, tag, found, wanted);
+        others.warnIfBehind(session, tag, range.from());
         return set(session, tag, found, numbering.maxIdAfter(found, range)) ? Optional.of(range) : Optional.empty();
     }
 
@@ -210,10 +214,11 @@ final class CounterTable implements RangeTable {
     }
 
     /** Inserts the first row of a tag. Returns false for a duplicate key, as when another client was faster. */
-    private boolean insert(SqlSession session, String tag) throws SQLException {
+    private boolean insert(SqlSession session, String tag, long last) throws SQLException {
         Row fresh = numbering.fresh();
+        long maxId = fresh.maxId() + numbering.skipping(last);
         try {
-            session.waitingAtMost(LOCK_WAIT, () -> session.update(insert, tag, fresh.maxId(), fresh.step()));
+            session.waitingAtMost(LOCK_WAIT, () -> session.update(insert, tag, maxId, fresh.step()));
             return true;
         } catch (SQLException e) {
             if (!SqlErrors.isDuplicateKey(e)) {

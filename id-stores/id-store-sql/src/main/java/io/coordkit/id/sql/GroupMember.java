@@ -54,10 +54,10 @@ final class GroupMember {
     }
 
     /** Allocates the next range of ids from this database. A failure starts a pause, and a success ends it. */
-    IdRange allocate(String tag, long wanted) {
+    IdRange allocate(String tag, long wanted, long startAbove) {
         try {
             Opened mine = opened();
-            IdRange range = new SqlRangeAllocator(mine.executor(), mine.table()).allocate(tag, wanted);
+            IdRange range = new SqlRangeAllocator(mine.executor(), mine.table()).allocate(tag, wanted, startAbove);
             if (failures > 0) {
                 log.info("Database {} of the id ranges answers again and is used", number);
                 failures = 0;
@@ -76,19 +76,22 @@ final class GroupMember {
      * answer or has failed recently, this method throws no exception. The settings are then checked when this database
      * allocates a range.
      *
+     * @return as {@link CounterTable#requireMatchingSettings}; 0 without an answer
      * @throws SettingsMismatchException if the settings differ
      */
-    void requireMatchingSettings(String tag) {
+    long requireMatchingSettings(String tag) {
         if (isBackingOff()) {
-            return;
+            return 0;
         }
         try {
             Opened mine = opened();
-            mine.executor().call(SqlRetryPolicy.NEVER, session -> mine.table().requireMatchingSettings(session, tag));
+            return mine.executor()
+                    .call(SqlRetryPolicy.NEVER, session -> mine.table().requireMatchingSettings(session, tag));
         } catch (SettingsMismatchException e) {
             throw e;
         } catch (CoordException e) {
             failed(e);
+            return 0;
         }
     }
 

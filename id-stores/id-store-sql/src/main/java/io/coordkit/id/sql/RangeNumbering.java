@@ -13,6 +13,9 @@ interface RangeNumbering {
     /** Returns the first row for a new tag. */
     Row fresh();
 
+    /** What to add to the {@code max_id} of a {@link #fresh} row, so that its ranges start above {@code last}. */
+    long skipping(long last);
+
     /**
      * Returns the range that follows the last range recorded in the row.
      *
@@ -41,6 +44,11 @@ interface RangeNumbering {
         @Override
         public Row fresh() {
             return new Row(1 - lead, step, 0);
+        }
+
+        @Override
+        public long skipping(long last) {
+            return last;
         }
 
         @Override
@@ -96,6 +104,11 @@ interface RangeNumbering {
         @Override
         public Row fresh() {
             return new Row(offset(), distance(), 0);
+        }
+
+        @Override
+        public long skipping(long last) {
+            return -Math.floorDiv(offset() - last, distance()) * distance();
         }
 
         @Override

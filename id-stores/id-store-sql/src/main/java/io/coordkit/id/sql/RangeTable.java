@@ -29,9 +29,10 @@ interface RangeTable {
      * Allocates the next range of a tag. Returns empty if another client has changed the row at the same time. The
      * caller then tries again.
      *
+     * @param startAbove a new tag starts above this ID, and above its counters in the database's other ID tables
      * @throws IdUnavailableException if the tag's ids are used up or its row is invalid
      */
-    Optional<IdRange> take(SqlSession session, String tag, long wanted) throws SQLException;
+    Optional<IdRange> take(SqlSession session, String tag, long wanted, long startAbove) throws SQLException;
 
     /** Takes back the unused end of a range, if no later range was allocated. Returns whether this was possible. */
     boolean giveBack(SqlSession session, String tag, IdRange tail) throws SQLException;

@@ -20,7 +20,6 @@ import io.coordkit.jdbc.internal.source.DriverLogin;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Locale;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
@@ -33,7 +32,8 @@ import javax.sql.DataSource;
  * <p>{@link SqlRangeTable} lists the supported kinds of tables: the classic
  * {@code id_generator (id, biz_type, max_id, step, version)}, the table {@code leaf_alloc} of the id server Leaf, or
  * auto-increment columns. An existing table with these columns can be used without a change. The first range of a new
- * tag starts at 1, and its row is created then.
+ * tag starts at 1, and its row is created then. If a table of another kind has that tag, the first range starts above
+ * its counter instead.
  *
  * <p>Settings in addition to {@code store = jdbc:...}: {@code user}, {@code password} or {@code password-file},
  * {@code schema}, {@code step} (the number of ids per range for new tags, default 1000) and {@code table}
@@ -131,11 +131,10 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
     }
 
     static SqlClient client(IdDatabase database, SqlRangeTable kind) {
-        String table = kind == SqlRangeTable.AUTO_INCREMENT
-                ? TicketTables.TAGS
-                : kind.name().toLowerCase(Locale.ROOT);
         return new SqlClient(
-                database.source(), "The database of the id ranges (table " + table + ")", database.context());
+                database.source(),
+                "The database of the id ranges (table " + kind.tableName() + ")",
+                database.context());
     }
 
     @Override
@@ -145,6 +144,11 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
 
     @Override
     public IdRange allocate(String tag, long wanted) {
+        return allocate(tag, wanted, 0);
+    }
+
+    /** @param startAbove see {@link RangeTable#take} */
+    IdRange allocate(String tag, long wanted, long startAbove) {
         IdTags.require(tag);
         if (wanted < 0) {
             throw new IllegalArgumentException("wanted must not be negative, was " + wanted);
@@ -155,7 +159,7 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
         try {
             return database.call(
                     AFTER_CONFLICT,
-                    session -> WHILE_LOCKED.run(attempt -> table.take(session, tag, wanted)
+                    session -> WHILE_LOCKED.run(attempt -> table.take(session, tag, wanted, startAbove)
                             .orElseThrow(() -> new SQLTransactionRollbackException("the row has changed", "40001"))));
         } catch (BackendUnreachableException e) {
             throw notAllocated(tag, e);

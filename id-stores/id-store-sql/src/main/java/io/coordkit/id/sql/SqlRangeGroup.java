@@ -55,7 +55,10 @@ public final class SqlRangeGroup implements RangeAllocator, CounterSource {
     private final LongSupplier ticker;
     private final List<GroupMember> members = new CopyOnWriteArrayList<>();
     private final Map<String, AtomicInteger> turns = new ConcurrentHashMap<>();
-    private final Set<String> checkedTags = ConcurrentHashMap.newKeySet();
+
+    /** For each checked tag, the ID above which its new rows start. One database's old ID table binds all of them. */
+    private final Map<String, Long> checkedTags = new ConcurrentHashMap<>();
+
     private volatile boolean closed;
 
     private SqlRangeGroup(int limit, SqlRangeOptions options, LongSupplier ticker) {
@@ -128,14 +131,17 @@ public final class SqlRangeGroup implements RangeAllocator, CounterSource {
         if (closed) {
             throw new IdUnavailableException(Kind.REFUSED, tag, "the allocator is closed", null);
         }
-        if (!checkedTags.contains(tag)) { // checks all databases, because the next one in turn may have no row yet
-            members.forEach(member -> member.requireMatchingSettings(tag));
-            checkedTags.add(tag);
+        Long startAbove = checkedTags.get(tag);
+        if (startAbove == null) { // checks all databases, because the next one in turn may have no row yet
+            startAbove = members.stream()
+                    .mapToLong(member -> member.requireMatchingSettings(tag))
+                    .reduce(0, Math::max);
+            checkedTags.put(tag, startAbove);
         }
         CoordException failure = null;
         for (GroupMember member : inTurn(tag)) {
             try {
-                return member.allocate(tag, wanted);
+                return member.allocate(tag, wanted, startAbove);
             } catch (SettingsMismatchException e) {
                 checkedTags.remove(tag);
                 throw e; // with wrong settings, the other databases could return ids that other clients already have
@@ -167,6 +173,12 @@ public final class SqlRangeGroup implements RangeAllocator, CounterSource {
     @Override
     public List<RangeCounter> counters(String tag) {
         return members.stream().flatMap(member -> member.counter(tag).stream()).toList();
+    }
+
+    /** Internal: applications should not call this method. */
+    @Override
+    public int interleavedCounters() {
+        return limit;
     }
 
     @Override

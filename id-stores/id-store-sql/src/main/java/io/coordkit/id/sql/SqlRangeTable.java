@@ -22,6 +22,11 @@ public enum SqlRangeTable {
      */
     AUTO_INCREMENT;
 
+    /** For {@link #AUTO_INCREMENT}, this is the list of tags. */
+    String tableName() {
+        return this == AUTO_INCREMENT ? TicketTables.TAGS : name().toLowerCase(Locale.ROOT);
+    }
+
     String settingName() {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }

@@ -8,12 +8,14 @@ import io.coordkit.id.RangeGuarantee;
 import io.coordkit.id.internal.RangeCounter;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlSession;
 import io.coordkit.sql.SqlErrors;
 import java.sql.SQLException;
 import java.util.EnumSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -36,9 +38,11 @@ final class TicketTables implements RangeTable {
     private final TableCatalog tables;
     private final QualifiedTable tags;
     private final int newStep;
+    private final OtherCounters others;
     private final Map<String, Tickets> known = new ConcurrentHashMap<>();
 
-    private TicketTables(TableCatalog tables, QualifiedTable tags, int newStep) {
+    private TicketTables(TableCatalog tables, QualifiedTable tags, int newStep, OtherCounters others) {
+        this.others = others;
         this.tables = tables;
         this.tags = tags;
         this.newStep = newStep;
@@ -51,17 +55,22 @@ final class TicketTables implements RangeTable {
                     ? tables.ensure(session, TAGS, TicketTables.class)
                     : tables.check(session, TAGS, TicketTables.class);
             // A table with the same number in another schema belongs to another list of tags.
-            TicketTables opened = new TicketTables(tables.firstOrBeside(tags), tags, newStep);
+            TicketTables opened = new TicketTables(
+                    tables.firstOrBeside(tags), tags, newStep, new OtherCounters(tables, SqlRangeTable.AUTO_INCREMENT));
             if (tables.lacks(session, tags)) {
                 return opened;
             }
-            opened.find(session, ""); // fails without the right to read
+            find(session, tags, ""); // fails without the right to read
             return opened;
         };
     }
 
     /** The row of one tag. The number of its table and the size of its ranges never change. */
-    private record Tag(int id, long step) {}
+    private record Tag(int id, long step) {
+        String table() {
+            return "id_ticket_" + id;
+        }
+    }
 
     private record Tickets(QualifiedTable table, long step) {}
 
@@ -76,10 +85,10 @@ final class TicketTables implements RangeTable {
     }
 
     @Override
-    public Optional<IdRange> take(SqlSession session, String tag, long wanted) throws SQLException {
+    public Optional<IdRange> take(SqlSession session, String tag, long wanted, long startAbove) throws SQLException {
         Tickets tickets = known.get(tag);
         if (tickets == null) {
-            tickets = open(session, tag);
+            tickets = open(session, tag, startAbove);
             known.put(tag, tickets);
         }
         Optional<Long> drawn = draw(session, tickets.table);
@@ -96,7 +105,9 @@ final class TicketTables implements RangeTable {
         if (ticket % DELETE_EVERY == 0) {
             deleteOlder(session, tickets, ticket);
         }
-        return Optional.of(new IdRange((ticket - 1) * tickets.step + 1, ticket * tickets.step + 1));
+        IdRange range = new IdRange((ticket - 1) * tickets.step + 1, ticket * tickets.step + 1);
+        others.warnIfBehind(session, tag, range.from());
+        return Optional.of(range);
     }
 
     /** Empty if the number is not new. The database may have moved to another server since the table was checked. */
@@ -119,45 +130,62 @@ final class TicketTables implements RangeTable {
     /** The next id is greater if the database skips numbers. */
     @Override
     public Optional<RangeCounter> counter(SqlSession session, String tag) throws SQLException {
-        Tag row = find(session, tag).orElse(null);
+        Tag row = find(session, tags, tag).orElse(null);
         if (row == null) {
             return Optional.empty();
         }
-        QualifiedTable table = tables.find(session, "id_ticket_" + row.id);
+        QualifiedTable table = tables.find(session, row.table());
         try {
             SequenceChecks.require(session, tag, table, TICKET, HARM);
         } catch (IdUnavailableException e) {
             return Optional.of(RangeCounter.failed("table " + table.shown(), e));
         }
-        long newest = session.one(found -> found.getLong(1), "SELECT MAX(ticket) FROM " + table);
+        long newest = newest(session, table);
         long all = (Long.MAX_VALUE - 1) / row.step;
         long used = Math.min(newest, all);
         return Optional.of(
                 new RangeCounter("table " + table.shown(), used * row.step + 1, (all - used) * row.step, row.step));
     }
 
-    private Tickets open(SqlSession session, String tag) throws SQLException {
-        Optional<Tag> row = find(session, tag);
+    /** Returns the last ID that a tag of this list has allocated, or 0. */
+    static long last(Statements sql, TableCatalog tables, QualifiedTable tags, String tag) throws SQLException {
+        Tag row = find(sql, tags, tag).orElse(null);
+        return row == null
+                ? 0
+                : Math.min(newest(sql, tables.firstOrBeside(tags), row), (Long.MAX_VALUE - 1) / row.step) * row.step;
+    }
+
+    /** Returns 0 if the tag's table is missing or empty. */
+    private static long newest(Statements sql, TableCatalog tables, Tag row) throws SQLException {
+        Optional<QualifiedTable> table = tables.existing(sql, row.table(), List.of(TICKET));
+        return table.isPresent() ? newest(sql, table.get()) : 0;
+    }
+
+    private static long newest(Statements sql, QualifiedTable table) throws SQLException {
+        return sql.one(found -> found.getLong(1), "SELECT MAX(ticket) FROM " + table);
+    }
+
+    private Tickets open(SqlSession session, String tag, long startAbove) throws SQLException {
+        Optional<Tag> row = find(session, tags, tag);
         if (row.isEmpty()) {
-            String insert = "INSERT INTO " + tags + " (tag, step) VALUES (?, ?)";
-            try {
-                session.waitingAtMost(LOCK_WAIT, () -> session.update(insert, tag, newStep));
-            } catch (SQLException e) {
-                if (!SqlErrors.isDuplicateKey(e)) {
-                    throw e;
-                }
-            }
-            row = find(session, tag);
+            insertIfNew(session, "INSERT INTO " + tags + " (tag, step) VALUES (?, ?)", tag, newStep);
+            row = find(session, tags, tag);
         }
         if (row.isEmpty()) {
             SequenceChecks.refuseNewTag(session, tag, tags);
         }
         Tag found = row.orElseThrow(() -> new IdUnavailableException(
                 tag, "its row in the table id_ticket_tag was deleted during the call. Restore the row", null));
+        long last = newest(session, tables, found) > 0 ? 0 : Math.max(startAbove, others.startOfNew(session, tag));
+        long skipped = -Math.floorDiv(-last, found.step);
         // Needed even if the row existed: the client that inserted it may have died before creating the table.
         try {
-            String definition = session.dialect().numberedRows(TICKET);
-            QualifiedTable table = tables.create(session, "id_ticket_" + found.id, definition);
+            String definition = session.dialect().numberedRows(TICKET, skipped + 1);
+            QualifiedTable table = tables.create(session, found.table(), definition);
+            if (skipped > 0) {
+                // An administrator may have created the table. This row raises its counter, or makes the check fail.
+                insertIfNew(session, "INSERT INTO " + table + " (ticket) VALUES (?)", skipped);
+            }
             SequenceChecks.require(session, tag, table, TICKET, HARM);
             return new Tickets(table, found.step);
         } catch (ConfigurationException e) {
@@ -168,8 +196,18 @@ final class TicketTables implements RangeTable {
         }
     }
 
-    private Optional<Tag> find(SqlSession session, String tag) throws SQLException {
-        return session.first(
+    private static void insertIfNew(SqlSession session, String insert, Object... values) throws SQLException {
+        try {
+            session.waitingAtMost(LOCK_WAIT, () -> session.update(insert, values));
+        } catch (SQLException e) {
+            if (!SqlErrors.isDuplicateKey(e)) {
+                throw e;
+            }
+        }
+    }
+
+    private static Optional<Tag> find(Statements sql, QualifiedTable tags, String tag) throws SQLException {
+        return sql.first(
                 row -> new Tag(row.getInt(1), row.getLong(2)), "SELECT id, step FROM " + tags + " WHERE tag = ?", tag);
     }
 

@@ -175,6 +175,7 @@ class LeafTableTest {
 
             jdbi.useHandle(handle -> handle.execute("ALTER TABLE " + name + " MODIFY max_id BIGINT NOT NULL"));
             assertThat(later.allocate("order").from()).isEqualTo(last.to());
+            jdbi.useHandle(handle -> handle.execute("DELETE FROM " + name)); // or the next table would continue it
         }
     }
 

@@ -88,8 +88,8 @@ class SequenceChecksTest {
 
     @Test
     void sequenceOfTheTags_refusesOnlyNewTags() {
-        String url = postgreSql();
         for (SqlRangeTable table : List.of(SqlRangeTable.ID_GENERATOR, SqlRangeTable.AUTO_INCREMENT)) {
+            String url = postgreSql();
             try (RangeAllocator ranges = open(url, table)) {
                 long end = ranges.allocate("order").to();
                 String tags = table == SqlRangeTable.ID_GENERATOR ? "id_generator" : "id_ticket_tag";

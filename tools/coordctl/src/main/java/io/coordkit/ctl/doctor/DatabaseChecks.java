@@ -3,6 +3,7 @@ package io.coordkit.ctl.doctor;
 import io.coordkit.ctl.doctor.ConfiguredStore.Use;
 import io.coordkit.internal.sql.DatabaseStartFailure;
 import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.MySqlReplication;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.WrappedUrls;
@@ -91,11 +92,11 @@ final class DatabaseChecks {
         list.check(
                 "durability",
                 "Acknowledged commits survive a crash",
-                () -> sql.dialect()
-                        .requireDurable(
-                                sql,
-                                JdbcUrl.place(sql.connection().getMetaData().getURL()),
-                                list::warn));
+                () -> sql.dialect().requireDurable(sql, location(), warning -> {
+                    if (!warning.contains(MySqlReplication.RECIPE)) { // has a check of its own
+                        list.warn(warning);
+                    }
+                }));
         switch (sql.dialect().kind()) {
             case POSTGRESQL -> postgreSql();
             case MYSQL -> mySql();
@@ -114,6 +115,10 @@ final class DatabaseChecks {
                     "two-phase commit", "The database and the account can prepare and recover transactions", this::xa);
         }
         new TableChecks(store, list, sql).all();
+    }
+
+    private String location() throws SQLException {
+        return JdbcUrl.place(sql.connection().getMetaData().getURL());
     }
 
     private void postgreSql() {
@@ -138,6 +143,7 @@ final class DatabaseChecks {
     private void mySql() {
         version("(5\\.|10\\.[0-5]\\.).*");
         primary("SELECT @@read_only");
+        list.check("replication", "Commits wait for a replica", () -> new ReplicationChecks(list, sql).run(location()));
         idle(
                 "wait_timeout",
                 "SELECT @@wait_timeout",

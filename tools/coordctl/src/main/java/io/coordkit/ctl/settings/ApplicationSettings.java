@@ -4,6 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.CommonSetting;
 import io.coordkit.config.internal.DurationParser;
+import io.coordkit.config.internal.IdKeys;
 import io.coordkit.internal.assembly.PartSettings;
 import io.coordkit.internal.assembly.ServiceDescription;
 import java.nio.file.Path;
@@ -143,10 +144,11 @@ public final class ApplicationSettings {
     /** Returns the names directly below a part, such as the tags below {@code ids}. */
     public Set<String> names(String part) {
         String start = "coordkit." + part + ".";
-        return keys.stream()
-                .filter(key -> key.startsWith(start))
-                .map(key -> key.substring(start.length()).split("\\.", -1)[0])
-                .collect(Collectors.toCollection(TreeSet::new));
+        Set<String> below =
+                keys(part).stream().map(key -> key.substring(start.length())).collect(Collectors.toSet());
+        return part.equals("ids")
+                ? IdKeys.tags(below)
+                : below.stream().map(key -> key.split("\\.", -1)[0]).collect(Collectors.toCollection(TreeSet::new));
     }
 
     /**

@@ -1,0 +1,137 @@
+package io.coordkit.id.segment;
+
+import static io.coordkit.id.segment.LoadedInstance.SEGMENT;
+import static io.coordkit.id.segment.LoadedInstance.SNOWFLAKE;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mysql.cj.jdbc.MysqlDataSource;
+import io.coordkit.Coordkit;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.observe.CoordEvent;
+import io.coordkit.observe.CoordObserver;
+import io.coordkit.testkit.Patiently;
+import io.coordkit.testkit.server.CoordkitServers;
+import io.coordkit.testkit.server.SqlEndpoint;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+/** Proves the manual's recipe for semi-synchronous replication. The primary is killed while instances draw IDs. */
+@CoordkitServers
+abstract class FailoverCases {
+    private static final Duration MAX_WAIT = Duration.ofMinutes(2);
+    private static final int INSTANCES = 3;
+
+    private final MysqlDataSource database = new MysqlDataSource();
+    private final List<LoadedInstance> instances = new ArrayList<>();
+    private final AtomicInteger noticedLosses = new AtomicInteger();
+
+    abstract SqlEndpoint semiSynchronous();
+
+    abstract SqlEndpoint asynchronous();
+
+    /** Whether an account without the privilege {@code PROCESS} can see that there are replicas. */
+    abstract boolean showsReplicasToAll();
+
+    @Test
+    void withSemiSynchronousReplication_noIdIsIssuedTwice() throws SQLException {
+        try (SqlEndpoint servers = semiSynchronous()) {
+            prepare(servers);
+            assertThat(startupWarnings(servers.first().jdbcUrl("shop"))).isEmpty();
+
+            failOverUnderLoad(servers, () -> {});
+
+            assertThat(duplicates(SEGMENT)).isEmpty();
+            assertThat(duplicates(SNOWFLAKE)).isEmpty();
+            assertThat(noticedLosses).hasValue(0);
+        }
+    }
+
+    @Test
+    @Tag("topology")
+    void withALaggingAsynchronousReplica_theStartupWarns_andIdsAreLost() throws SQLException {
+        try (SqlEndpoint servers = asynchronous()) {
+            prepare(servers);
+            assertThat(startupWarnings(servers.first().jdbcUrl("shop")))
+                    .singleElement()
+                    .asString()
+                    .contains("only asynchronous replicas", "semi-synchronous");
+            assertThat(startupWarnings(database.getUrl())).hasSize(showsReplicasToAll() ? 1 : 0);
+
+            failOverUnderLoad(
+                    servers,
+                    () -> Patiently.await(
+                            "a Snowflake ID repeats",
+                            MAX_WAIT,
+                            () -> !duplicates(SNOWFLAKE).isEmpty()));
+
+            // The first lost segment goes to an instance that notices the loss, or to one that issues it again.
+            assertThat(noticedLosses.get() + duplicates(SEGMENT).size()).isPositive();
+        }
+    }
+
+    /** Leaves a released worker ID for each instance, so that none has to wait for its long window. */
+    private void prepare(SqlEndpoint servers) {
+        database.setUrl(servers.createDatabase("shop"));
+        Stream.generate(() -> LoadedInstance.open(database, "500ms", CoordObserver.NONE))
+                .limit(INSTANCES)
+                .toList()
+                .forEach(Coordkit::close);
+        servers.awaitReplicated();
+    }
+
+    /** One instance starts before the replica stalls, one during the stall, and one after the failover. */
+    private void failOverUnderLoad(SqlEndpoint servers, Runnable afterwards) {
+        try {
+            start().awaitMore(MAX_WAIT);
+            servers.stallReplica();
+            LoadedInstance second = start();
+            Patiently.await(
+                    "commits wait, or are acknowledged without the replica",
+                    MAX_WAIT,
+                    () -> servers.hasWaitingCommit() || second.hasIssuedSome());
+            servers.failOver();
+            start();
+            instances.forEach(instance -> instance.awaitMore(MAX_WAIT));
+            afterwards.run();
+        } finally {
+            instances.forEach(LoadedInstance::close);
+        }
+    }
+
+    private LoadedInstance start() {
+        LoadedInstance instance = new LoadedInstance(database, event -> {
+            if (event instanceof CoordEvent.IdCounterWentBack) {
+                noticedLosses.incrementAndGet();
+            }
+        });
+        instances.add(instance);
+        return instance;
+    }
+
+    private List<Long> duplicates(String tag) {
+        Set<Long> seen = new HashSet<>();
+        return instances.stream()
+                .flatMap(instance -> instance.issued(tag).stream())
+                .filter(id -> !seen.add(id))
+                .toList();
+    }
+
+    private static List<String> startupWarnings(String url) throws SQLException {
+        List<String> warnings = new ArrayList<>();
+        try (Connection connection = DriverManager.getConnection(url)) {
+            Statements sql = Statements.on(connection);
+            sql.dialect().requireDurable(sql, "shop", warnings::add);
+        }
+        return warnings;
+    }
+}
