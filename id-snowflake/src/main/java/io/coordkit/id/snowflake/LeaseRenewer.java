@@ -5,21 +5,18 @@ import io.coordkit.id.WorkerLease;
 import io.coordkit.id.WorkerLeaseLostException;
 import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.WorkerWindow;
-import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordObserver;
 import java.time.Instant;
-import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
  * Keeps a generator supplied with a worker number. Renews the lease four times per window, and leases another number if
  * that one is lost. After a failure, it tries 20 times per window. The window is the time that the store reserves for
- * the generator. This runs on a thread of its own, because a call to the store can take long. Thread-safe.
+ * the generator. This runs on the store's {@link Heartbeat}. Thread-safe.
  */
-final class LeaseRenewer {
+final class LeaseRenewer implements Heartbeat.Lease {
     private static final Logger log = LoggerFactory.getLogger(LeaseRenewer.class);
     private static final int RENEWALS_PER_WINDOW = 4;
     private static final int RETRIES_PER_WINDOW = 20;
@@ -28,8 +25,8 @@ final class LeaseRenewer {
     private final WorkerLeaseSource source;
     private final SnowflakeOptions options;
     private final CoordObserver observer;
-    private final Threads threads = Threads.ofOpener();
-    private final CountDownLatch closed = new CountDownLatch(1);
+    private volatile Runnable leaveHeartbeat = () -> {};
+    private volatile boolean closed;
     private volatile WorkerNumber number;
 
     LeaseRenewer(
@@ -45,9 +42,10 @@ final class LeaseRenewer {
         this.number = first;
     }
 
-    void start() {
+    void start(Heartbeat heartbeat) {
         if (!number.lease().window().isEndless()) {
-            threads.start("coordkit-worker-lease-" + tag, this::renewUntilClosed);
+            heartbeat.add(this);
+            leaveHeartbeat = () -> heartbeat.remove(this);
         }
     }
 
@@ -56,23 +54,18 @@ final class LeaseRenewer {
         return number;
     }
 
-    private void renewUntilClosed() {
-        while (!isClosed() && !(number.isLost() && number.isFixed())) {
-            boolean isWell = !number.isLost() && number.renewalFailure() == null;
-            long pause = options.window().toNanos() / (isWell ? RENEWALS_PER_WINDOW : RETRIES_PER_WINDOW);
-            try {
-                if (!closed.await(pause, TimeUnit.NANOSECONDS)) {
-                    renew();
-                }
-            } catch (InterruptedException | Error e) {
-                // Ids would stop for good without this thread. An observer or a driver can leave it interrupted, and
-                // without free memory even logging a failure can fail.
-            }
-        }
+    @Override
+    public long pauseNanos() {
+        return options.window().toNanos() / (isWell() ? RENEWALS_PER_WINDOW : RETRIES_PER_WINDOW);
+    }
+
+    private boolean isWell() {
+        return !number.isLost() && number.renewalFailure() == null;
     }
 
     /** Renews the lease once, or tries once to replace a lost one. */
-    void renew() {
+    @Override
+    public boolean renew() {
         WorkerNumber present = number;
         try {
             if (!present.isLost()) {
@@ -85,6 +78,7 @@ final class LeaseRenewer {
         } catch (RuntimeException | Error e) { // for example a closed client or no free memory; it may recover
             failed(present, new IdUnavailableException(tag, "its worker store failed: " + e, e));
         }
+        return isWell();
     }
 
     private void extend(WorkerNumber present) {
@@ -92,7 +86,7 @@ final class LeaseRenewer {
             WorkerWindow renewed = present.renew();
             observer.on(new CoordEvent.WorkerLeaseRenewed(tag, present.worker(), renewed.until()));
         } catch (WorkerLeaseLostException e) {
-            if (!isClosed()) {
+            if (!closed) {
                 present.lose(e.reason());
                 log.warn("{}", e.getMessage());
                 observer.on(new CoordEvent.WorkerLeaseLost(tag, present.worker(), e.reason()));
@@ -120,7 +114,7 @@ final class LeaseRenewer {
     }
 
     private synchronized boolean switchUnlessClosed(WorkerNumber successor) {
-        if (isClosed()) {
+        if (closed) {
             return false;
         }
         number = successor;
@@ -145,19 +139,16 @@ final class LeaseRenewer {
         observer.on(new CoordEvent.WorkerLeaseRenewalFailed(tag, present.worker(), String.valueOf(e.getMessage())));
     }
 
-    private boolean isClosed() {
-        return closed.getCount() == 0;
-    }
-
     /** Stops the renewals, and returns the number that the generator ends with. */
     private synchronized WorkerNumber stop() {
-        closed.countDown();
+        closed = true;
         return number;
     }
 
     /** Ends the generator's ids, and releases its worker number. */
     void close() {
         WorkerNumber last = stop();
+        leaveHeartbeat.run();
         Instant lastUsed = last.close();
         if (last.isLost()) {
             return;

@@ -121,7 +121,7 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
      */
     public static SnowflakeIds leased(
             String tag, WorkerLeaseSource source, SnowflakeOptions options, CoordObserver observer) {
-        SnowflakeIds ids = begin(tag, source, options, observer, () -> {});
+        SnowflakeIds ids = begin(tag, WorkerStore.of(source), options, observer);
         ids.awaitReady();
         return ids;
     }
@@ -130,18 +130,17 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
      * Opens a generator that has a worker number but may not be able to issue ids yet. {@link #awaitReady} waits until
      * it can.
      */
-    static SnowflakeIds begin(
-            String tag, WorkerLeaseSource source, SnowflakeOptions options, CoordObserver observer, Runnable onClose) {
+    static SnowflakeIds begin(String tag, WorkerStore store, SnowflakeOptions options, CoordObserver observer) {
         CoordObserver guarded = observer.guarded();
         SnowflakeIds ids = of(
                 tag,
-                source,
+                store.source(),
                 options,
                 guarded,
                 System::nanoTime,
                 ClockWait.parked(tag, System::nanoTime, guarded),
-                onClose);
-        ids.renewer.start();
+                store.release());
+        ids.renewer.start(store.heartbeat());
         return ids;
     }
 

@@ -48,12 +48,12 @@ public final class SnowflakeProvider implements IdGeneratorProvider, IdViews.Pro
         return (settings, observer, opened) -> explained(tag, () -> {
             IdTags.require(tag);
             SnowflakeOptions options = options(settings);
-            WorkerLeaseSource source = source(settings, options.layout());
-            opened.push(source::close);
+            WorkerStore store = store(settings, options.layout());
+            opened.push(store.release());
             if (settings.context().isCheck()) {
                 options.requireTime(Instant.now()); // a start takes the time from the store
             }
-            return () -> explained(tag, () -> SnowflakeIds.begin(tag, source, options, observer, source::close));
+            return () -> explained(tag, () -> SnowflakeIds.begin(tag, store, options, observer));
         });
     }
 
@@ -102,15 +102,19 @@ public final class SnowflakeProvider implements IdGeneratorProvider, IdViews.Pro
         }
     }
 
-    private static WorkerLeaseSource source(Settings settings, SnowflakeLayout layout) {
+    private static WorkerStore store(Settings settings, SnowflakeLayout layout) {
         Optional<String> store = SnowflakeSetting.WORKER_STORE.find(settings);
         if (store.isPresent()) {
             if (SnowflakeSetting.WORKER.find(settings).isPresent()) {
                 throw new ConfigurationException(SnowflakeSetting.WORKER.key(settings)
                         + ": set either worker or worker-store, not both. A worker store chooses the number itself");
             }
-            return SnowflakeSetting.WORKER_STORE.open(settings, uri -> WorkerLeases.open(uri, settings));
+            return SnowflakeSetting.WORKER_STORE.open(settings, uri -> SharedWorkerStores.open(uri, settings));
         }
+        return WorkerStore.of(fixed(settings, layout));
+    }
+
+    private static WorkerLeaseSource fixed(Settings settings, SnowflakeLayout layout) {
         // If both are missing, the message asks for a store, because ids can repeat with a fixed number.
         String worker =
                 SnowflakeSetting.WORKER.find(settings).orElseGet(() -> SnowflakeSetting.WORKER_STORE.get(settings));

@@ -243,17 +243,13 @@ class LostNumberTest {
     void observerThatInterruptsItsThread_doesNotEndTheRenewals() throws InterruptedException {
         free(0);
         CountDownLatch renewals = new CountDownLatch(2);
-        SnowflakeIds ids = SnowflakeIds.begin(
-                TAG,
-                source,
-                OPTIONS.withWindow(Duration.ofMillis(100)),
-                event -> {
+        SnowflakeIds ids =
+                SnowflakeIds.begin(TAG, WorkerStore.of(source), OPTIONS.withWindow(Duration.ofMillis(100)), event -> {
                     if (event instanceof CoordEvent.WorkerLeaseRenewed) {
                         renewals.countDown();
                         Thread.currentThread().interrupt();
                     }
-                },
-                () -> {});
+                });
         try (ids) {
             assertThat(renewals.await(30, TimeUnit.SECONDS)).isTrue();
         }
