@@ -110,7 +110,16 @@ public record PartOpener(PartSettings settings) {
 
     /** Opens a part, and waits until it can be used. The caller closes it. */
     public <T extends AutoCloseable> T open(PartKey<T> key) {
-        AutoCloseable part = prepare(key).start();
+        return awaitReady(key, begin(key));
+    }
+
+    /** Opens a part that may not be usable yet. Pass it to {@link #awaitReady}, or close it. */
+    public AutoCloseable begin(PartKey<?> key) {
+        return prepare(key).start();
+    }
+
+    /** Waits until a part can be used. If that fails, closes it. */
+    public static <T extends AutoCloseable> T awaitReady(PartKey<T> key, AutoCloseable part) {
         try {
             if (part instanceof IdGenerator ids) {
                 ids.awaitReady();

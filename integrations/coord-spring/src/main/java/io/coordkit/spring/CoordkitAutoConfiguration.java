@@ -22,9 +22,11 @@ import io.coordkit.txn.spi.BranchEndpoint;
 import java.time.Duration;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
@@ -123,6 +125,13 @@ public class CoordkitAutoConfiguration {
         CoordkitProperties.Locks settings = properties.locks();
         Duration ttl = settings == null ? null : settings.ttl();
         return new StoreHealth(locks, ttl == null ? LockOptions.DEFAULTS.ttl() : ttl, System::nanoTime);
+    }
+
+    @Bean
+    @ConditionalOnCoordkit
+    @ConditionalOnClass(name = "com.baomidou.mybatisplus.core.MybatisConfiguration")
+    SmartInitializingSingleton coordkitMyBatisPlusIdsWarning(ConfigurableListableBeanFactory beans) {
+        return new MyBatisPlusIdsWarning(beans);
     }
 
     @Bean

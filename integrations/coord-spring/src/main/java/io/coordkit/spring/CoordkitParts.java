@@ -15,7 +15,10 @@ import io.coordkit.observe.CoordObserver;
 import io.coordkit.txn.TxnService;
 import io.coordkit.txn.spi.BranchEndpoint;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -24,6 +27,8 @@ import org.jspecify.annotations.Nullable;
  * them is a bean that the application can replace.
  */
 final class CoordkitParts {
+    private static final Pattern WORKER_STORE = Pattern.compile("coordkit\\.ids\\.(.+)\\.worker-store");
+
     private final Map<String, String> settings;
     private final ApplicationClients clients;
     private final CoordObserver observer;
@@ -32,6 +37,9 @@ final class CoordkitParts {
     private final StartOrder order;
     private final PartCloser closer;
     private final Stores stores = new Stores();
+
+    /** The names of the generators that lease a worker ID. */
+    private final List<String> leasingBeans;
 
     /** @param threads have the inheritable values of the thread that started the application */
     CoordkitParts(
@@ -49,6 +57,11 @@ final class CoordkitParts {
         this.threads = threads;
         this.order = order;
         this.closer = closer;
+        this.leasingBeans = settings.keySet().stream()
+                .map(WORKER_STORE::matcher)
+                .filter(Matcher::matches)
+                .map(key -> IdRegistrar.beanName(key.group(1)))
+                .toList();
         new PartSettings(ServiceDescription.of(settings)).refuseUnknownParts();
     }
 
@@ -58,7 +71,17 @@ final class CoordkitParts {
 
     /** Called through the bean definitions of {@link IdRegistrar}. */
     IdGenerator ids(String tag, String bean) {
-        return open(PartKey.ids(tag), bean, describe("ids." + tag, bean));
+        PartKey<IdGenerator> part = PartKey.ids(tag);
+        PartOpener opener = new PartOpener(new PartSettings(describe(part.name(), bean)));
+        closer.include(bean);
+        AutoCloseable ids = threads.call("coordkit-open", () -> opener.begin(part));
+        try {
+            order.beforeWaitOf(bean, leasingBeans);
+        } catch (RuntimeException | Error e) {
+            PartOpener.close(ids);
+            throw e;
+        }
+        return threads.call("coordkit-open", () -> PartOpener.awaitReady(part, ids));
     }
 
     /** @param local the application's own participants, by their names */

@@ -11,7 +11,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An ID generator for MyBatis-Plus, which assigns distributed IDs from Coordkit to entities that have the ID type
- * {@code ASSIGN_ID}. Define it as a bean. MyBatis-Plus then uses it for all entities, and for {@code IdWorker}.
+ * {@code ASSIGN_ID}. Define it as a bean. MyBatis-Plus then uses it for all entities, and for {@code IdWorker}. If you
+ * build your own {@code SqlSessionFactory}, also set this generator in its {@code GlobalConfig}.
  *
  * <p>It never closes the generators. Immutable and thread-safe.
  */
