@@ -3,26 +3,17 @@ package io.coordkit.txn.grpc;
 import io.grpc.CallOptions;
 import io.grpc.ClientCall;
 import io.grpc.ConnectivityState;
-import io.grpc.LoadBalancer;
-import io.grpc.LoadBalancerProvider;
-import io.grpc.LoadBalancerRegistry;
 import io.grpc.ManagedChannel;
 import io.grpc.ManagedChannelBuilder;
 import io.grpc.MethodDescriptor;
-import io.grpc.NameResolver;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /** The channel of a URI with {@code ?balance=true}. Its load balancer is a {@link ConnectionBalancer}. Thread-safe. */
 final class BalancedChannel extends ManagedChannel {
     private static final Duration PROBE_TIMEOUT = Duration.ofSeconds(2);
-    private static final NameResolver.Args.Key<BalancedChannel> OWNER = NameResolver.Args.Key.create("coordkit-owner");
-    private static final Policy POLICY = new Policy();
 
-    private final LongSupplier ticker;
-    private final Duration probeTimeout;
     private final ManagedChannel channel;
 
     /** Returns the supertype, so that the JVM loads this class only for a URI that needs it. */
@@ -30,13 +21,10 @@ final class BalancedChannel extends ManagedChannel {
         return new BalancedChannel(builder, System::nanoTime, PROBE_TIMEOUT);
     }
 
-    /** gRPC finds a load balancer only by name, in its registry. It creates the balancer at the first call. */
     BalancedChannel(ManagedChannelBuilder<?> builder, LongSupplier ticker, Duration probeTimeout) {
-        this.ticker = ticker;
-        this.probeTimeout = probeTimeout;
-        LoadBalancerRegistry.getDefaultRegistry().register(POLICY);
-        this.channel = builder.defaultLoadBalancingPolicy(POLICY.getPolicyName())
-                .setNameResolverArg(OWNER, this)
+        this.channel = ChannelPolicy.set(
+                        builder,
+                        helper -> new ConnectionBalancer(helper, new ConnectionProbe(this, probeTimeout), ticker))
                 .build();
     }
 
@@ -89,29 +77,5 @@ final class BalancedChannel extends ManagedChannel {
     @Override
     public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
         return channel.awaitTermination(timeout, unit);
-    }
-
-    private static final class Policy extends LoadBalancerProvider {
-        @Override
-        public String getPolicyName() {
-            return "coordkit_balance";
-        }
-
-        @Override
-        public boolean isAvailable() {
-            return true;
-        }
-
-        @Override
-        public int getPriority() {
-            return 5;
-        }
-
-        @Override
-        public LoadBalancer newLoadBalancer(LoadBalancer.Helper helper) {
-            BalancedChannel owner =
-                    Objects.requireNonNull(helper.getNameResolverArgs().getArg(OWNER));
-            return new ConnectionBalancer(helper, new ConnectionProbe(owner, owner.probeTimeout), owner.ticker);
-        }
     }
 }

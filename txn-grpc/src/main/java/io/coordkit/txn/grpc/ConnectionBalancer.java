@@ -154,9 +154,12 @@ final class ConnectionBalancer extends LoadBalancer implements BalancedConnectio
         }
         retired.stream().filter(each -> !each.isConnected()).forEach(BalancedConnection::close);
         retired.removeIf(each -> each.state() == State.CLOSED);
-        for (EquivalentAddressGroup address : addresses) {
-            while (countTo(address) < perAddress) {
-                current.add(connect(address));
+        // The addresses alternate, so that the retry of a saga's step or a message reaches another one.
+        for (int round = 1; round <= perAddress; round++) {
+            for (EquivalentAddressGroup address : addresses) {
+                if (countTo(address) < round) {
+                    current.add(connect(address));
+                }
             }
         }
         publish();

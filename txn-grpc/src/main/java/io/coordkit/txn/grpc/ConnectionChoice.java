@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 /**
  * Chooses the connection for each call of a {@link ConnectionBalancer}: round robin, except that a branch is pinned to
  * the connection of its first call. An {@code XaParticipant} holds the database connection that prepared the branch,
- * and on MySQL no other instance can commit it. Thread-safe.
+ * and on MySQL no other instance can commit it.
+ *
+ * <p>If an instance answers a call with a failure, the retry goes to another one, because only that instance may be
+ * broken. The exception is a try whose earlier attempt may have prepared the branch there. Thread-safe.
  */
 final class ConnectionChoice {
     /** A pin may never see its decision, for example after a takeover. It expires this long after the deadline. */
@@ -34,7 +37,25 @@ final class ConnectionChoice {
 
     private record Branch(String gid, String number) {}
 
-    private record Pin(BalancedConnection connection, long expires) {}
+    /** What the calls that have ended say about a branch at the instance of its pin. */
+    private enum Known {
+        NOTHING,
+        MAY_BE_PREPARED,
+        FAILED
+    }
+
+    private record Pin(BalancedConnection connection, long expires, Known known) {
+        /** Returns the pin after a call other than a decision. Null if the connection is lost. */
+        @Nullable
+        Pin after(Status status) {
+            boolean isClosing = RefusalStatuses.isClosing(status);
+            if (status.getCode() == Status.Code.UNAVAILABLE && !isClosing) {
+                return null;
+            }
+            boolean movesOn = isClosing || (isFailure(status) && known != Known.MAY_BE_PREPARED);
+            return new Pin(connection, expires, movesOn ? Known.FAILED : Known.MAY_BE_PREPARED);
+        }
+    }
 
     ConnectionChoice(LongSupplier ticker) {
         this.ticker = ticker;
@@ -50,36 +71,49 @@ final class ConnectionChoice {
             return ready.isEmpty() ? otherwise : next(ready).pick(status -> {});
         }
         Branch branch = new Branch(headers.gid(), headers.branch());
-        BalancedConnection connection = choose(pins.get(branch), ready);
+        Pin pin = pins.get(branch);
+        BalancedConnection connection = choose(pin, ready);
         if (connection == null) {
             return otherwise;
         }
         // A decision pins nothing: if the branch's instance is unknown, the retries must try the others.
         boolean decides = isDecision(call.getMethodDescriptor());
         if (!decides) {
-            pins.put(branch, new Pin(connection, expiry(headers)));
+            Known known = pin == null || pin.known() == Known.FAILED ? Known.NOTHING : pin.known();
+            pins.put(branch, new Pin(connection, expiry(headers), known));
         }
         if (connection.state() == BalancedConnection.State.PROBED) {
             return PickResult.withNoResult();
         }
         return connection.pick(status -> {
-            if ((decides && status.isOk()) || status.getCode() == Status.Code.UNAVAILABLE) {
+            if (!decides) {
+                pins.computeIfPresent(branch, (same, now) -> now.after(status));
+            } else if (status.isOk() || isFailure(status) || (pin != null && pin.known() == Known.FAILED)) {
                 pins.remove(branch);
             }
         });
     }
 
+    /** Whether the call has ended, and without a vote. After a timeout or a reset, it may still run. */
+    private static boolean isFailure(Status status) {
+        return switch (status.getCode()) {
+            case OK, FAILED_PRECONDITION, DEADLINE_EXCEEDED, CANCELLED, INTERNAL -> false;
+            default -> true;
+        };
+    }
+
     /** If the pinned connection is lost, another one to the same address is the best guess. */
     private @Nullable BalancedConnection choose(@Nullable Pin pin, List<BalancedConnection> ready) {
         if (pin != null) {
-            if (pin.connection().isConnected()) {
+            boolean stays = pin.known() != Known.FAILED;
+            if (stays && pin.connection().isConnected()) {
                 return pin.connection();
             }
-            List<BalancedConnection> sameAddress = ready.stream()
-                    .filter(each -> each.address().equals(pin.connection().address()))
+            List<BalancedConnection> preferred = ready.stream()
+                    .filter(each -> each.address().equals(pin.connection().address()) == stays)
                     .toList();
-            if (!sameAddress.isEmpty()) {
-                return next(sameAddress);
+            if (!preferred.isEmpty()) {
+                return next(preferred);
             }
         }
         return ready.isEmpty() ? null : next(ready);

@@ -49,7 +49,7 @@ import java.util.regex.Pattern;
  *
  * <p>An endpoint sends all calls through one connection, and so to one instance of the service. If the URI ends in
  * {@code ?balance=true}, the endpoint spreads its calls over all addresses of the host, and over the instances behind
- * each address. The calls of one branch stay with one instance while it answers. Of gRPC's targets, only {@code dns:}
+ * each address. The calls of one branch stay with one instance while it answers them without a failure. Of gRPC's targets, only {@code dns:}
  * has this parameter.
  *
  * <p>These settings are the same for all endpoints:
@@ -119,7 +119,14 @@ public final class GrpcEndpointProvider implements BranchEndpointProvider, Trans
     /** The coordinator never blocks when it handles an answer, so answers need not be passed to another thread. */
     private static ManagedChannel build(ManagedChannelBuilder<?> builder, boolean balanced) {
         builder.directExecutor();
-        return balanced ? BalancedChannel.of(builder) : builder.build();
+        if (balanced) {
+            return BalancedChannel.of(builder);
+        }
+        try {
+            return ClosingAddresses.avoidedBy(builder, System::nanoTime);
+        } catch (LinkageError olderGrpc) { // its load balancers have another API
+            return builder.build();
+        }
     }
 
     /** Reads the settings for TLS only if the URI needs them. So settings without an effect are reported as unused. */

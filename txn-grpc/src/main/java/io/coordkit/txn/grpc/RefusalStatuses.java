@@ -90,6 +90,11 @@ final class RefusalStatuses {
         return !trailer(failure, CLOSING).isEmpty();
     }
 
+    /** Recognizes {@link #closing} without its metadata. */
+    static boolean isClosing(Status status) {
+        return status.getCode() == Status.Code.UNAVAILABLE && ClosingException.ANSWER.equals(status.getDescription());
+    }
+
     /**
      * Returns the exception for the coordinator after a call without an answer: a {@link ParticipantBusyException} if
      * the participant was busy, otherwise the failure itself.

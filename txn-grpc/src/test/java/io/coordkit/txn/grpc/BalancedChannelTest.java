@@ -26,6 +26,7 @@ import io.grpc.ServerCredentials;
 import io.grpc.ServerInterceptor;
 import io.grpc.ServerTransportFilter;
 import io.grpc.Status;
+import io.grpc.StatusException;
 import io.grpc.TlsServerCredentials;
 import java.io.IOException;
 import java.net.URI;
@@ -33,6 +34,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Map;
@@ -44,10 +46,13 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The channel's clock stands still unless a test moves it, so connections age only on purpose. */
@@ -71,8 +76,10 @@ class BalancedChannelTest {
         final Set<String> authorities = ConcurrentHashMap.newKeySet();
         final AtomicInteger accepted = new AtomicInteger();
         final AtomicInteger ended = new AtomicInteger();
+        final AtomicInteger failed = new AtomicInteger();
         final Server server;
         volatile boolean closing;
+        volatile @Nullable StatusException failure;
 
         Instance() throws IOException {
             this(InsecureServerCredentials.create());
@@ -91,6 +98,12 @@ class BalancedChannelTest {
                             authorities.add(String.valueOf(call.getAuthority()));
                             if (closing) {
                                 call.close(Status.UNAVAILABLE, new Metadata());
+                                return new ServerCall.Listener<>() {};
+                            }
+                            StatusException answer = failure;
+                            if (answer != null) {
+                                failed.incrementAndGet();
+                                call.close(answer.getStatus(), new Metadata());
                                 return new ServerCall.Listener<>() {};
                             }
                             return next.startCall(call, headers);
@@ -319,6 +332,73 @@ class BalancedChannelTest {
         }
         call(endpoint, SLOW, Operation.CANCEL).join();
         assertThat(instancesOf(SLOW, instances)).isOne();
+    }
+
+    static Stream<StatusException> failures() {
+        return Stream.of(Status.UNKNOWN.asException(), RefusalStatuses.busy(), RefusalStatuses.closing());
+    }
+
+    private static boolean succeeds(BranchEndpoint endpoint, String gid, Operation operation) {
+        return call(endpoint, gid, operation)
+                .handle((reply, failure) -> failure == null)
+                .join();
+    }
+
+    /** Other orders take turns in between, so that round robin alone would often return to the broken instance. */
+    @ParameterizedTest
+    @MethodSource("failures")
+    void aFailedTry_isRetriedAtAnotherAddress(StatusException failure) throws IOException {
+        Instance broken = new Instance();
+        Instance other = new Instance();
+        BranchEndpoint endpoint = endpoint(name(broken.port(), other.port()));
+        orderUntilCalled(endpoint, broken, other);
+        broken.failure = failure;
+        List<String> failed = new ArrayList<>();
+        Patiently.await("failed tries", MAX_WAIT, () -> {
+            String gid = "order-" + orders.incrementAndGet();
+            if (!succeeds(endpoint, gid, Operation.TRY)) {
+                failed.add(gid);
+            }
+            return failed.size() == ConnectionBalancer.CONNECTIONS;
+        });
+
+        assertThat(failed).allMatch(gid -> succeeds(endpoint, gid, Operation.TRY));
+        assertThat(failed).allMatch(gid -> succeeds(endpoint, gid, Operation.CONFIRM));
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"TRY", "CONFIRM"})
+    void aFailedCall_leavesItsInstance_behindOneAddress(Operation operation) throws IOException {
+        Instance broken = new Instance();
+        Instance other = new Instance();
+        BranchEndpoint endpoint = endpoint(name(haProxy(broken, other).port()));
+        orderUntilCalled(endpoint, broken, other);
+        broken.failure = operation == Operation.TRY ? Status.UNKNOWN.asException() : null;
+        Patiently.await("a branch at the first instance", MAX_WAIT, () -> {
+            String gid = "order-" + orders.incrementAndGet();
+            return !succeeds(endpoint, gid, Operation.TRY) || broken.gids.contains(gid);
+        });
+        broken.failure = Status.UNKNOWN.asException();
+
+        assertThat(IntStream.rangeClosed(0, ConnectionBalancer.CONNECTIONS))
+                .anyMatch(retry -> succeeds(endpoint, "order-" + orders.get(), operation));
+    }
+
+    /** The first attempt may still prepare the branch, which only that instance can then commit. */
+    @Test
+    void aFailedTry_staysWithItsInstance_afterAnEarlierAttemptHasTimedOut() throws IOException {
+        Instance[] instances = {new Instance(), new Instance()};
+        BalancedChannel channel = channel(name(instances[0].port(), instances[1].port()), MAX_WAIT);
+        BranchEndpoint endpoint = endpoint(channel, MAX_WAIT);
+        orderUntilCalled(endpoint, instances);
+        assertTimesOut(call(endpoint(channel, SECOND), SLOW, Operation.TRY));
+        Patiently.await("the first attempt", MAX_WAIT, () -> instancesOf(SLOW, instances) == 1);
+        Instance preparing = instances[instances[0].gids.contains(SLOW) ? 0 : 1];
+        preparing.failure = RefusalStatuses.busy();
+
+        IntStream.range(0, 3).forEach(retry -> succeeds(endpoint, SLOW, Operation.TRY));
+
+        assertThat(preparing.failed).hasValue(3);
     }
 
     /** An application's own server may keep listening, and answer only that its participants are closed. */

@@ -36,8 +36,12 @@ final class LoopbackName extends NameResolverProvider implements AutoCloseable {
                 .toList();
     }
 
+    String target() {
+        return scheme + ":///";
+    }
+
     ManagedChannelBuilder<?> channel() {
-        return Grpc.newChannelBuilder(scheme + ":///", InsecureChannelCredentials.create());
+        return Grpc.newChannelBuilder(target(), InsecureChannelCredentials.create());
     }
 
     @Override

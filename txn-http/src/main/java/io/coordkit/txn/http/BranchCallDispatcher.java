@@ -67,14 +67,17 @@ final class BranchCallDispatcher {
         return unanswered("participant", cause, busy -> busy.about(call));
     }
 
-    /** Returns the answer after a failure. Unless it is an error, {@code repeat} adds the headers of the request. */
+    /**
+     * Returns the answer after a failure. Unless it is an error, {@code repeat} adds the headers of the request. An error
+     * ends the connection, so that a layer-4 load balancer can send the retry to another instance.
+     */
     static HttpAnswer unanswered(String who, Throwable cause, UnaryOperator<HttpAnswer> repeat) {
         if (cause instanceof ClosingException) {
             return HttpAnswer.error(503, ClosingException.ANSWER).lastOfConnection();
         }
         return ServerFailures.isBusy(cause)
                 ? repeat.apply(HttpAnswer.busy(who))
-                : HttpAnswer.error(500, ServerFailures.forCaller(who, cause));
+                : HttpAnswer.error(500, ServerFailures.forCaller(who, cause)).lastOfConnection();
     }
 
     static TryReply unknown(String participant, Map<String, ?> served) {
