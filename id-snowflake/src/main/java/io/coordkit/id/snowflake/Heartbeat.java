@@ -12,7 +12,7 @@ import org.jspecify.annotations.Nullable;
  * The threads that renew the leases in one worker store. No other store uses them, so a store that hangs delays only its
  * own leases.
  *
- * <p>Up to three threads serve any number of leases. If the store answers too slowly for them, each late renewal that
+ * <p>Up to three threads serve any number of leases. If the store answers too slowly for them, each slow renewal that
  * succeeds starts a further thread, which ends when no renewal is due. A failed renewal starts none, because more
  * threads do not help while the store is down.
  *
@@ -110,17 +110,19 @@ final class Heartbeat {
 
     private void renew(Turn turn) {
         try {
-            boolean isLate = ticker.getAsLong() - turn.due > turn.lease.pauseNanos() / 2;
-            if (turn.lease.renew() && isLate) {
-                catchUp();
+            long began = ticker.getAsLong();
+            if (turn.lease.renew()) {
+                keepUp(ticker.getAsLong() - began, turn.lease.pauseNanos());
             }
         } finally {
             schedule(turn);
         }
     }
 
-    private synchronized void catchUp() {
-        if (running < leases.size()) {
+    /** Starts a thread if a renewal is due, and at this speed the running threads need over a pause for all leases. */
+    private synchronized void keepUp(long renewalNanos, long pauseNanos) {
+        Turn next = waiting.peek();
+        if (next != null && ticker.getAsLong() - next.due >= 0 && renewalNanos * leases.size() > pauseNanos * running) {
             startThread();
         }
     }

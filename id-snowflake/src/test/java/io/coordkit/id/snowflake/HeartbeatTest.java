@@ -8,6 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
@@ -79,11 +80,12 @@ class HeartbeatTest {
     }
 
     @Test
-    void aSlowStore_getsMoreThreads_untilItsLeasesAreNoLongerLate() {
-        lease(() -> slowly(true));
+    void aSlowStore_getsMoreThreads_whileRenewalsAreDue() {
+        AtomicBoolean isSlow = new AtomicBoolean(true);
+        lease(() -> !isSlow.get() || slowly(true));
         Patiently.await("more threads", MAX_WAIT, () -> liveThreads() > LEASES / 2);
 
-        leases.subList(4, LEASES).forEach(heartbeat::remove);
+        isSlow.set(false);
 
         Patiently.await("fewer threads", MAX_WAIT, () -> liveThreads() <= 3);
     }
