@@ -54,7 +54,7 @@ final class FaultyAdmin implements AdminBackend {
     @Override
     public CompletionStage<List<String>> list(String prefix, int limit) {
         return admin.list(fault == LockFault.L46_THE_LIST_IGNORES_THE_PREFIX ? "" : prefix, limit)
-                .thenApply(names -> fault == LockFault.L97_THE_LIST_OMITS_NAMES_WITH_A_PORT
+                .thenApply(names -> fault == LockFault.L91_THE_LIST_OMITS_NAMES_WITH_A_PORT
                         ? names.stream().filter(name -> !name.contains(":8080")).toList()
                         : names);
     }

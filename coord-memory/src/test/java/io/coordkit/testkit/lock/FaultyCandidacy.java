@@ -27,6 +27,7 @@ final class FaultyCandidacy implements Candidacy {
     private final Runnable wake;
     private final Candidacy inner;
     private final AtomicInteger renewals = new AtomicInteger();
+    private volatile boolean waits;
     private boolean everHeld;
     private int grants;
     private volatile boolean leased;
@@ -65,6 +66,7 @@ final class FaultyCandidacy implements Candidacy {
 
     @Override
     public CompletionStage<Answer> request() {
+        waits = true;
         return request(inner::request);
     }
 
@@ -123,7 +125,7 @@ final class FaultyCandidacy implements Candidacy {
         List<FaultyCandidacy> before = List.copyOf(lock.waiting);
         if (!before.contains(this)) {
             lock.waiting.add(this);
-            if (fault == LockFault.L33_LAST_COME_FIRST_SERVED || fault == LockFault.L88_NEWCOMERS_OVERTAKE) {
+            if (fault == LockFault.L33_LAST_COME_FIRST_SERVED || (fault == LockFault.L88_NEWCOMERS_OVERTAKE && waits)) {
                 before.forEach(FaultyCandidacy::queueAgain);
             } else if (fault == LockFault.L87_SHORT_LEASES_OVERTAKE) {
                 before.stream().filter(other -> other.ttl.compareTo(ttl) > 0).forEach(FaultyCandidacy::queueAgain);

@@ -13,7 +13,7 @@ enum LockFault {
     /** Shows wherever tokens are compared. */
     L2_REPEATS_A_TOKEN(
             "L26", "L29", "L30", "L33", "L42", "L43", "L44", "L47", "L48", "L63", "L65", "L68", "L76", "L78", "L83",
-            "L97"),
+            "L91"),
     /** Shows wherever a hold is entered again. */
     L3_REENTRY_DOES_NOT_COUNT("L44", "L72"),
     L4_BUSY_IS_CALLED_UNREACHABLE,
@@ -31,7 +31,7 @@ enum LockFault {
     L11_RELEASES_WHOEVER_HOLDS("L21", "L48", "L56", "L70", "L75"),
     /** Shows wherever a single remaining waiter must be woken. */
     L12_A_LONE_WAITER_IS_NOT_WOKEN(
-            "L1", "L2", "L25", "L33", "L34", "L41", "L43", "L58", "L60", "L64", "L65", "L75", "L83", "L84", "L97"),
+            "L1", "L2", "L25", "L33", "L34", "L41", "L43", "L58", "L60", "L64", "L65", "L75", "L83", "L84", "L91"),
     L13_A_LEAVING_WAITER_KEEPS_ITS_WAKE_UP,
     L14_IGNORES_CASE,
     L15_ACCEPTS_ANY_NAME,
@@ -68,12 +68,12 @@ enum LockFault {
     L41_THREE_ARE_TAKEN_BACKWARDS("L40", "L42"),
     L42_NOBODY_IS_TOLD_OF_A_LOSS_OF_SEVERAL,
     /** Without a lock there is no loss. */
-    L43_EVERYBODY_LEADS("L44", "L97"),
+    L43_EVERYBODY_LEADS("L44", "L91"),
     L44_A_LEADER_IS_NOT_INTERRUPTED,
     L45_NOBODY_EVER_WAITS,
     /** The address of a leader is found by its prefix. */
-    L46_THE_LIST_IGNORES_THE_PREFIX("L97"),
-    L97_THE_LIST_OMITS_NAMES_WITH_A_PORT,
+    L46_THE_LIST_IGNORES_THE_PREFIX("L91"),
+    L91_THE_LIST_OMITS_NAMES_WITH_A_PORT,
     /** Readers, writers and leases are released in the same way. */
     L47_A_FORCED_RELEASE_IS_IMMEDIATE("L74", "L75"),
     /** Readers, writers and leases are released in the same way. */

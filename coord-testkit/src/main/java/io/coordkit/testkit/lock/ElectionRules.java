@@ -25,7 +25,7 @@ abstract class ElectionRules extends AdminRules {
 
     @Rule
     @SuppressWarnings("try") // a candidate leaves early, and is also closed after a failure
-    void L97_aCandidateLeadsUntilItLeavesOrResigns_andEveryClientFindsItsAddress() throws Exception {
+    void L91_aCandidateLeadsUntilItLeavesOrResigns_andEveryClientFindsItsAddress() throws Exception {
         LockClient visitor = client(LONG_TTL);
         inspects = backend().admin().isPresent();
         try (LeaderElection first = join("first", FIRST)) {
