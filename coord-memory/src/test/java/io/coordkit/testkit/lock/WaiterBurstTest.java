@@ -99,9 +99,43 @@ class WaiterBurstTest {
     }
 
     @Test
+    void waiterThatTimesOut_leavesItsRequestToOneThatIsHeldBack_whichKeepsItsOwnTimeout() {
+        Hold holder = now(other.mutex("job").acquireAsync(WAIT));
+        CompletableFuture<Hold> first = job.acquireAsync(ofSeconds(1));
+        waiters(7, job);
+        CompletableFuture<Hold> second = job.acquireAsync(ofSeconds(2));
+        CompletableFuture<Hold> cancelled = job.acquireAsync(WAIT);
+        CompletableFuture<Hold> last = job.acquireAsync(WAIT);
+
+        time.advance(ofSeconds(2));
+        cancelled.cancel(false);
+        holder.close();
+
+        assertThatThrownBy(() -> now(first)).hasCauseInstanceOf(LockTimeoutException.class);
+        assertThatThrownBy(() -> now(second)).hasCauseInstanceOf(LockTimeoutException.class);
+        assertThat(now(last).remaining()).isGreaterThan(ofSeconds(59));
+        assertThat(wire.requests()).isEqualTo(8);
+    }
+
+    @Test
+    void waiterWithAnotherLease_getsARequestOfItsOwn() {
+        Hold holder = now(other.mutex("job").acquireAsync(WAIT));
+        List<CompletableFuture<Hold>> all = waiters(8, job);
+        CompletableFuture<Hold> longer = client.mutex("job").withLease(WAIT).acquireAsync(WAIT);
+
+        all.forEach(each -> each.cancel(false));
+        holder.close();
+
+        assertThat(now(longer).remaining()).isGreaterThan(ofMinutes(59));
+    }
+
+    @Test
     void leaseThatBeganBeforeTheCall_isNotDelivered() {
         wire.holdAnswers();
         CompletableFuture<Hold> first = job.acquireAsync(WAIT);
+        waiters(7, client.mutex("job").withLease(WAIT)).forEach(each -> {
+            var unused = each.thenAccept(Hold::close);
+        });
         time.advance(ofSeconds(10));
         CompletableFuture<Hold> second = job.acquireAsync(WAIT);
         first.cancel(false);

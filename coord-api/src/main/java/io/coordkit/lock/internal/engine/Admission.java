@@ -4,6 +4,7 @@ import java.util.Collection;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
@@ -30,7 +31,7 @@ final class Admission {
     private static final int MAX_UNANSWERED = 16;
 
     private final int places;
-    private final int placesWhileHeld;
+    private final boolean isInOrder;
     private final Set<LockDriver> admitted = new LinkedHashSet<>();
     private final Set<LockDriver> unanswered = new HashSet<>();
     private final Map<LockDriver, Turn> heldBack = new LinkedHashMap<>();
@@ -38,14 +39,14 @@ final class Admission {
     /** @param begins must be completed when the driver is admitted, so that it sends its request */
     record Turn(LockDriver lock, CompletableFuture<Void> begins) {}
 
-    private Admission(int places, int placesWhileHeld) {
+    private Admission(int places, boolean isInOrder) {
         this.places = places;
-        this.placesWhileHeld = placesWhileHeld;
+        this.isInOrder = isInOrder;
     }
 
     /** For a fair lock or a read-write lock, whose waiters are promised their order. */
     static Admission inOrder() {
-        return new Admission(MAX_IN_ORDER, MAX_IN_ORDER);
+        return new Admission(MAX_IN_ORDER, true);
     }
 
     /**
@@ -53,7 +54,7 @@ final class Admission {
      * enough to get it next. The others enter at the release, behind the clients that have come during the hold.
      */
     static Admission ofLeases(int places) {
-        return new Admission(places, 1);
+        return new Admission(places, false);
     }
 
     /**
@@ -80,7 +81,7 @@ final class Admission {
     }
 
     private boolean tryToAdmit(LockDriver lock, boolean isHeld) {
-        boolean hasRoom = admitted.size() < (isHeld ? placesWhileHeld : places)
+        boolean hasRoom = admitted.size() < (isHeld && !isInOrder ? 1 : places)
                 && (lock.id().kind() == LockId.Kind.READ || unanswered.size() < MAX_UNANSWERED);
         if (hasRoom) {
             admitted.add(lock);
@@ -111,6 +112,19 @@ final class Admission {
 
     boolean isAnyQueued() {
         return admitted.size() > unanswered.size();
+    }
+
+    /**
+     * Returns the drivers whose waiters may take over the request of the given one: the first that are held back, if they
+     * want the same lease. There are several, because some waiters may just be leaving. Empty if the order is promised.
+     */
+    List<LockDriver> successorsOf(LockDriver lock) {
+        return isInOrder || !admitted.contains(lock)
+                ? List.of()
+                : heldBack.keySet().stream()
+                        .takeWhile(later -> later.id().equals(lock.id()))
+                        .limit(2L * places)
+                        .toList();
     }
 
     Collection<LockDriver> heldBack() {

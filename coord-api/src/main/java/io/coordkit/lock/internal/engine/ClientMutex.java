@@ -51,7 +51,7 @@ final class ClientMutex implements Mutex, AsyncAttempt {
         return await(waiter, lock -> {
             Duration last = lastPart(wait);
             if (!isAnswered(waiter, wait.minus(last))) {
-                lock.refresh();
+                lock.refresh(waiter);
                 if (!isAnswered(waiter, last)) {
                     lock.timeOut(waiter);
                 }
@@ -66,7 +66,7 @@ final class ClientMutex implements Mutex, AsyncAttempt {
         }
         Waiter waiter = Waiter.withShortWait(client.timing.now());
         return await(waiter, lock -> {
-            lock.refresh();
+            lock.refresh(waiter);
             if (!isAnswered(waiter, wait)) {
                 lock.timeOutAfterAnswer(waiter);
                 if (!isAnswered(waiter, LockRequest.SILENCE.minus(wait))) {
@@ -79,16 +79,16 @@ final class ClientMutex implements Mutex, AsyncAttempt {
     /** Ends the wait of a caller in time, on the caller's thread. */
     @FunctionalInterface
     private interface TimeLimit {
-        void enforce(LockDriver lock) throws InterruptedException, ExecutionException;
+        void enforce(LockEntry lock) throws InterruptedException, ExecutionException;
     }
 
     private Optional<Hold> await(Waiter waiter, TimeLimit limit) throws InterruptedException {
-        LockDriver lock = client.enqueue(id, waiter);
+        LockEntry lock = client.enqueue(id, waiter);
         try {
             limit.enforce(lock);
             return waiter.result().get();
         } catch (InterruptedException e) {
-            lock.update(state -> state.withdraw(waiter, "interrupted"));
+            LockDriver.update(waiter, state -> state.withdraw(waiter, "interrupted"));
             throw e;
         } catch (ExecutionException e) {
             throw rethrow(e);
@@ -133,22 +133,23 @@ final class ClientMutex implements Mutex, AsyncAttempt {
     public CompletableFuture<Hold> acquireAsync(Duration wait) {
         LockArguments.checkWait(wait);
         Waiter waiter = Waiter.withWait(client.timing.now());
-        LockDriver lock = client.enqueue(id, waiter);
+        LockEntry lock = client.enqueue(id, waiter);
         startTimer(lock, waiter, wait);
-        return promise(lock, waiter, wait);
+        return promise(waiter, wait);
     }
 
     @Override
     public CompletableFuture<Hold> acquireIfFree() {
         Waiter waiter = Waiter.withoutWait(client.timing.now());
-        return promise(client.enqueue(id, waiter), waiter, Duration.ZERO);
+        var unused = client.enqueue(id, waiter);
+        return promise(waiter, Duration.ZERO);
     }
 
-    private CompletableFuture<Hold> promise(LockDriver lock, Waiter waiter, Duration wait) {
+    private CompletableFuture<Hold> promise(Waiter waiter, Duration wait) {
         CompletableFuture<Hold> promise = new CompletableFuture<>();
         var unusedEnd = promise.whenComplete((hold, failure) -> {
             if (failure != null) { // cancelled by the caller; after other failures, this does nothing
-                lock.update(state -> state.withdraw(waiter, "cancelled"));
+                LockDriver.update(waiter, state -> state.withdraw(waiter, "cancelled"));
             }
         });
         var unusedDelivery = waiter.result()
@@ -158,11 +159,11 @@ final class ClientMutex implements Mutex, AsyncAttempt {
         return promise;
     }
 
-    private void startTimer(LockDriver lock, Waiter waiter, Duration wait) {
+    private void startTimer(LockEntry lock, Waiter waiter, Duration wait) {
         Scheduler scheduler = client.runtime.scheduler();
         Duration last = lastPart(wait);
         waiter.timer(scheduler.schedule(wait.minus(last), () -> {
-            lock.refresh();
+            lock.refresh(waiter);
             waiter.timer(scheduler.schedule(last, () -> lock.timeOut(waiter)));
         }));
     }

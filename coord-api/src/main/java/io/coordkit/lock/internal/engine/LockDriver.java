@@ -12,6 +12,7 @@ import io.coordkit.time.Scheduler.Scheduled;
 import java.time.Duration;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.RejectedExecutionException;
@@ -44,7 +45,8 @@ final class LockDriver implements LockEffects {
     private final LockState state;
     private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private @Nullable LockRequest watched;
-    private volatile boolean releaseGivenUp;
+    /** Whether a call of the request that has ended last had failed. */
+    private volatile boolean hasFailed;
 
     LockDriver(LockId id, LockEngine client, LockEntry entry) {
         this.id = id;
@@ -53,7 +55,7 @@ final class LockDriver implements LockEffects {
         LockPolicy policy = LockPolicy.of(
                 id, client.options, client.timing, client.runtime.scheduler(), client.backend.keepsOrder());
         this.timing = policy.timing();
-        this.state = new LockState(policy, effects, this::newCandidacy);
+        this.state = new LockState(policy, effects, this::newCandidacy, this::takeSuccessor);
     }
 
     private Candidacy newCandidacy(LockRequest request) {
@@ -71,6 +73,10 @@ final class LockDriver implements LockEffects {
 
     LockEngine client() {
         return client;
+    }
+
+    LockEntry entry() {
+        return entry;
     }
 
     LockTiming timing() {
@@ -108,6 +114,7 @@ final class LockDriver implements LockEffects {
 
     /** Calls {@link LockState#join}. No new request is sent to the store until {@code turn} is complete. */
     boolean join(Waiter waiter, CompletableFuture<?> turn) {
+        waiter.waitsAt(this);
         if (turn.isDone()) {
             return compute(now -> now.join(waiter));
         }
@@ -116,16 +123,44 @@ final class LockDriver implements LockEffects {
         return joined;
     }
 
-    void refresh() {
-        entry.refresh(this);
+    private Optional<Waiter> takeSuccessor() {
+        for (LockDriver later : entry.successorsOf(this)) {
+            Optional<Waiter> taken = takeWaiterOf(later);
+            if (taken.isPresent()) {
+                return taken;
+            }
+        }
+        return Optional.empty();
     }
 
-    void timeOut(Waiter waiter) {
-        entry.timeOut(this, waiter);
+    /** Runs under the guard, and takes that of a driver which has come later. So the guards have an order. */
+    private Optional<Waiter> takeWaiterOf(LockDriver later) {
+        later.guard.lock();
+        try {
+            Optional<Waiter> taken = later.state.giveUpDelayed();
+            taken.ifPresent(waiter -> {
+                waiter.waitsAt(this);
+                effects.add(to -> later.update(LockState::endDelay));
+            });
+            return taken;
+        } finally {
+            later.guard.unlock();
+        }
     }
 
-    void timeOutAfterAnswer(Waiter waiter) {
-        entry.timeOutAfterAnswer(this, waiter);
+    /** Changes the state of the driver that has this waiter now. */
+    static void update(Waiter waiter, Consumer<LockState> transition) {
+        boolean done = false;
+        while (!done) {
+            LockDriver lock = waiter.driver();
+            done = lock.compute(now -> {
+                boolean isHere = waiter.driver() == lock;
+                if (isHere) {
+                    transition.accept(now);
+                }
+                return isHere;
+            });
+        }
     }
 
     /** Changes the state, then carries out the requested actions. */
@@ -208,7 +243,10 @@ final class LockDriver implements LockEffects {
     public void release(LockRequest request) {
         entry.releases(request);
         var unused = callStore(request.candidacy()::abandon)
-                .whenComplete((done, error) -> update(now -> now.releaseAnswered(request, error)));
+                .whenComplete((done, error) -> update(now -> {
+                    hasFailed = error != null || request.failures().last() != null;
+                    now.releaseAnswered(request, error);
+                }));
     }
 
     /**
@@ -318,7 +356,6 @@ final class LockDriver implements LockEffects {
 
     @Override
     public void releaseUnacknowledged() {
-        releaseGivenUp = true;
         if (client.claimWarning()) {
             log.warn("Lock '{}': the store never acknowledged the release. The lock has expired there by now", label());
         }
@@ -326,7 +363,7 @@ final class LockDriver implements LockEffects {
 
     @Override
     public void retired() {
-        entry.retired(this, !releaseGivenUp);
+        entry.retired(this, !hasFailed);
         ended.complete(null);
     }
 }

@@ -98,8 +98,8 @@ public final class LockEngine {
         return observer;
     }
 
-    /** Puts a waiter into the queue of the lock that it waits for. */
-    LockDriver enqueue(LockId id, Waiter waiter) {
+    /** Puts a waiter into the queue of the lock that it waits for, and returns the entry of that lock. */
+    LockEntry enqueue(LockId id, Waiter waiter) {
         requireOpen();
         observer.on(new LockRequested(id.name()));
         LockDriver lock = null;
@@ -110,7 +110,7 @@ public final class LockEngine {
         if (closed) {
             lock.update(LockState::shutDown);
         }
-        return lock;
+        return lock.entry();
     }
 
     void requireOpen() {

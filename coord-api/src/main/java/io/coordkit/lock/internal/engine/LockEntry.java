@@ -94,6 +94,11 @@ final class LockEntry {
         return LockDriver.releasesOf(locks.stream(), LockRequest::releaseAnswered);
     }
 
+    /** See {@link Admission#successorsOf}. */
+    synchronized List<LockDriver> successorsOf(LockDriver lock) {
+        return admission.successorsOf(lock);
+    }
+
     /** Returns all drivers that are not retired. */
     synchronized List<LockDriver> drivers() {
         List<LockDriver> all = new ArrayList<>(active);
@@ -210,7 +215,9 @@ final class LockEntry {
     /** Whether this client's other requests show that the lock is busy, even if this driver has no answer yet. */
     private synchronized boolean isKnownBusy(LockDriver lock, Waiter waiter) {
         boolean answeredMeanwhile = answeredAt != null && answeredAt - waiter.startedAt() > 0;
-        return admission.hasRival(lock) && (holder != null || admission.isAnyQueued() || answeredMeanwhile);
+        // An earlier answer counts only for a call that has not given the store its full time.
+        boolean answeredBefore = waiter.waits() && (holder != null || admission.isAnyQueued());
+        return admission.hasRival(lock) && (answeredBefore || answeredMeanwhile);
     }
 
     /** Returns why the lock is not known to be busy for a waiter that is held back. */
@@ -223,27 +230,30 @@ final class LockEntry {
     }
 
     /** See {@link LockState#refresh}. */
-    void refresh(LockDriver lock) {
+    void refresh(Waiter waiter) {
+        LockDriver lock = waiter.driver();
         LockDriver ahead = ahead(lock);
         (ahead == null ? lock : ahead).update(LockState::refresh);
     }
 
     /** See {@link LockState#timeOut(Waiter)}. */
-    void timeOut(LockDriver lock, Waiter waiter) {
+    void timeOut(Waiter waiter) {
+        LockDriver lock = waiter.driver();
         LockDriver ahead = ahead(lock);
         if (ahead == null) {
             if (isKnownBusy(lock, waiter)) {
                 lock.update(LockState::storeAnswers);
             }
-            lock.update(state -> state.timeOut(waiter));
+            LockDriver.update(waiter, state -> state.timeOut(waiter));
         } else {
             Outage outage = outageOf(lock, ahead).orElse(null);
-            lock.update(state -> state.timeOut(waiter, outage));
+            LockDriver.update(waiter, state -> state.timeOut(waiter, outage));
         }
     }
 
     /** See {@link LockState#timeOutAfterAnswer}. */
-    void timeOutAfterAnswer(LockDriver lock, Waiter waiter) {
+    void timeOutAfterAnswer(Waiter waiter) {
+        LockDriver lock = waiter.driver();
         LockDriver ahead;
         synchronized (this) {
             ahead = admission.ahead(lock);
@@ -253,9 +263,9 @@ final class LockEntry {
         }
         Outage outage = ahead == null ? null : outageOf(lock, ahead).orElse(null);
         if (ahead != null && (outage == null || outage.cause() != null)) {
-            lock.update(state -> state.timeOut(waiter, outage));
+            LockDriver.update(waiter, state -> state.timeOut(waiter, outage));
         } else {
-            lock.update(state -> state.timeOutAfterAnswer(waiter));
+            LockDriver.update(waiter, state -> state.timeOutAfterAnswer(waiter));
         }
     }
 
@@ -270,6 +280,6 @@ final class LockEntry {
             refused.keySet().removeIf(lock -> !admission.hasRival(lock));
             impatient.keySet().removeAll(refused.keySet());
         }
-        refused.forEach((lock, waiter) -> lock.update(state -> state.timeOut(waiter, null)));
+        refused.values().forEach(waiter -> LockDriver.update(waiter, state -> state.timeOut(waiter, null)));
     }
 }

@@ -122,6 +122,10 @@ final class LockRequest {
         return timing.since(sentAt);
     }
 
+    boolean wasSentSince(long moment) {
+        return sentAt - moment >= 0;
+    }
+
     /**
      * Handles a wake-up from the store, which means that the lock may be free now. Returns true if the request must be
      * sent again now. If the client still waits for the answer to the last call, the wake-up is remembered for

@@ -9,7 +9,9 @@ import io.coordkit.lock.spi.Renewal;
 import io.coordkit.observe.CoordEvent.LockReleased;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
@@ -29,7 +31,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>If the backend keeps the order of calls, the next request follows the release at once; see {@link PendingRelease}.
  *
- * <p>Only a mutex without a lease has several callers. All others have a state each; see {@link LockEntry}.
+ * <p>Only a mutex without a lease has several callers at a time. All others have a state each; see {@link LockEntry}. If
+ * such a caller stops waiting, one that is held back may take over its request. Under overload, the oldest callers are
+ * always about to time out, so their requests would otherwise end before the store gets to them.
  *
  * <p>The {@link LockDriver} synchronizes all access.
  */
@@ -49,6 +53,7 @@ final class LockState {
     private final LockPolicy policy;
     private final LockTiming timing;
     private final Function<LockRequest, Candidacy> store;
+    private final Supplier<Optional<Waiter>> successor;
     private final EffectQueue effects;
     private final WaiterQueue waiters;
 
@@ -67,8 +72,16 @@ final class LockState {
     private boolean delayed;
     private boolean storeAnswers;
 
-    /** @param store creates the {@link Candidacy} that represents a request in the backend */
-    LockState(LockPolicy policy, EffectQueue effects, Function<LockRequest, Candidacy> store) {
+    /**
+     * @param store creates the {@link Candidacy} that represents a request in the backend
+     * @param successor hands over a caller for a request that has just lost its last one
+     */
+    LockState(
+            LockPolicy policy,
+            EffectQueue effects,
+            Function<LockRequest, Candidacy> store,
+            Supplier<Optional<Waiter>> successor) {
+        this.successor = successor;
         this.policy = policy;
         this.timing = policy.timing();
         this.effects = effects;
@@ -115,6 +128,17 @@ final class LockState {
         return join(waiter);
     }
 
+    /** Removes and returns the only waiter, if nothing was sent for it yet. Call {@link #endDelay} afterwards. */
+    Optional<Waiter> giveUpDelayed() {
+        return awaited() == null && !waiters.isWithoutWait() ? Optional.of(waiters.removeFirst()) : Optional.empty();
+    }
+
+    private void replaceLeaver() {
+        if (next != null && waiters.isEmpty() && phase == Phase.OPEN) {
+            successor.get().ifPresent(waiters::add);
+        }
+    }
+
     void endDelay() {
         delayed = false;
         advance();
@@ -152,6 +176,7 @@ final class LockState {
         } else {
             waiters.fail(waiter, outage.detail(), outage.cause());
         }
+        replaceLeaver();
         advance();
     }
 
@@ -186,6 +211,7 @@ final class LockState {
     void withdraw(Waiter waiter, String reason) {
         if (waiters.remove(waiter)) {
             waiters.refuse(waiter, reason);
+            replaceLeaver();
             advance();
         } else {
             effects.add(to -> waiter.giveBack());
@@ -230,8 +256,9 @@ final class LockState {
     private void busy(LockRequest asked, Duration retryAfter) {
         asked.failures().clear();
         Busy busy = lastRelease.busy();
-        if (busy == Busy.CERTAIN) {
+        if (busy == Busy.CERTAIN && !waiters.isEmpty()) {
             waiters.refuseThoseWithoutWait();
+            replaceLeaver();
         }
         boolean repeat = busy == Busy.OUTDATED || (asked.mustRepeat() && !waiters.isWithoutWait());
         if (repeat && !waiters.isEmpty()) {
@@ -263,7 +290,8 @@ final class LockState {
     }
 
     private void granted(LockRequest held) {
-        if (waiters.isEmpty()) {
+        // A lease that may have begun before the call would be too short.
+        if (waiters.isEmpty() || (policy.hasLease() && !waiters.hasWaitedFor(held))) {
             withdrawNext(held);
         } else {
             next = null;

@@ -3,6 +3,7 @@ package io.coordkit.lock.internal.engine;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.Mutex;
 import io.coordkit.time.Scheduler.Scheduled;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
@@ -15,6 +16,7 @@ final class Waiter {
     private final long startedAt;
     private final boolean mayTakeFirstAnswer;
     private final CompletableFuture<Optional<Hold>> result = new CompletableFuture<>();
+    private volatile @Nullable LockDriver driver;
     private volatile @Nullable Scheduled timer;
     private volatile boolean givenBack;
     private volatile boolean waits;
@@ -36,6 +38,15 @@ final class Waiter {
 
     static Waiter withoutWait(long startedAt) {
         return new Waiter(startedAt, false, true);
+    }
+
+    /** The driver in whose queue this call waits. It changes if the call takes over the request of another one. */
+    LockDriver driver() {
+        return Objects.requireNonNull(driver);
+    }
+
+    void waitsAt(LockDriver lock) {
+        driver = lock;
     }
 
     long startedAt() {

@@ -44,6 +44,11 @@ final class WaiterQueue {
         withoutWait += waiter.waits() ? 0 : 1;
     }
 
+    /** Returns whether the first waiter already waited when this request was last sent. The queue must not be empty. */
+    boolean hasWaitedFor(LockRequest request) {
+        return request.wasSentSince(waiters.getFirst().startedAt());
+    }
+
     /** Removes and returns the first waiter. The queue must not be empty. */
     Waiter removeFirst() {
         Waiter first = waiters.removeFirst();

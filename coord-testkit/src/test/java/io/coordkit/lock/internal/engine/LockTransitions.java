@@ -10,6 +10,7 @@ import io.coordkit.testkit.time.ManualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
@@ -29,7 +30,7 @@ abstract class LockTransitions {
 
     final LockState lock(LockId id, boolean keepsOrder) {
         LockPolicy policy = LockPolicy.of(id, OPTIONS, new LockTiming(time, OPTIONS.ttl()), time, keepsOrder);
-        return new LockState(policy, effects, request -> new NoCandidacy());
+        return new LockState(policy, effects, request -> new NoCandidacy(), Optional::empty);
     }
 
     final Waiter join() {
