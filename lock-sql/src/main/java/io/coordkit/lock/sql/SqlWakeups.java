@@ -20,6 +20,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -211,20 +212,27 @@ final class SqlWakeups implements NotificationListener.Subscriber, AutoCloseable
     }
 
     /**
-     * Requests the lock for a new waiter, if there is only one. Changes of a row take turns in the database, so this
-     * request comes before that of a client which has just released the lock and wants it again. A query would find the
-     * lock free, but the next request would come too late.
+     * Requests the lock for the first waiter, if all wait for the same lock and one of them is new. Changes of a row take
+     * turns in the database, so this request comes before that of a client which has just released the lock and wants it
+     * again. A query would find the lock free, but the next request would come too late.
      *
-     * @return whether there is such a waiter
+     * @return whether this is all that the poll has to do, because no waiter must reserve the lock
      */
     private boolean takeForNewWaiter(SqlSession session) throws SQLException {
         List<SqlRequest> all = List.copyOf(waiting.values());
-        if (all.size() != 1 || System.nanoTime() - all.get(0).waitsSince() >= LONG_WAIT.toNanos()) {
+        long now = System.nanoTime();
+        Predicate<SqlRequest> isNew = each -> now - each.waitsSince() < LONG_WAIT.toNanos();
+        if (all.stream().noneMatch(isNew)
+                || all.stream().map(SqlRequest::name).distinct().count() > 1) {
             return false;
         }
-        SqlRequest waiter = all.get(0);
-        waiter.takeAndWake(() -> database.request(session, waiter, true));
-        return true;
+        SqlRequest first = all.stream().reduce(SqlWakeups::older).orElseThrow();
+        first.takeAndWake(() -> database.request(session, first, true));
+        return isNew.test(first);
+    }
+
+    private static SqlRequest older(SqlRequest one, SqlRequest other) {
+        return one.waitsSince() - other.waitsSince() <= 0 ? one : other;
     }
 
     private void wakeWaitersOfFreeLocks(Statements sql) throws SQLException {
@@ -240,7 +248,7 @@ final class SqlWakeups implements NotificationListener.Subscriber, AutoCloseable
                 each.setBusy(lock.left());
             } else if (names.contains(each.name())) {
                 each.setBusy(TIME_TO_TAKE);
-                first.merge(each.name(), each, (a, b) -> a.waitsSince() - b.waitsSince() <= 0 ? a : b);
+                first.merge(each.name(), each, SqlWakeups::older);
             }
         }
         long now = System.nanoTime();
