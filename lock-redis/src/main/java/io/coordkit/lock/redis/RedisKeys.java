@@ -1,5 +1,6 @@
 package io.coordkit.lock.redis;
 
+import io.coordkit.redis.internal.ArrivalOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
@@ -91,6 +92,11 @@ final class RedisKeys {
 
     String arrivals() {
         return bucketPrefix + "a:" + name;
+    }
+
+    /** See {@link ArrivalOrder#run}. */
+    String order(boolean byArrival) {
+        return byArrival ? arrivals() : queue();
     }
 
     /** The five keys of a read-write lock, in the order that the Lua scripts expect. */

@@ -11,6 +11,7 @@ import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.ReadWriteBackend;
 import io.coordkit.lock.spi.Renewal;
 import io.coordkit.redis.internal.AcknowledgedCalls.Result;
+import io.coordkit.redis.internal.ArrivalOrder;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.internal.RedisScript;
 import java.time.Duration;
@@ -23,7 +24,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.Function;
 
 /** Provides locks that are stored on one Redis server or in a Redis cluster. Thread-safe. */
 final class RedisLockBackend implements LockBackend {
@@ -44,13 +44,14 @@ final class RedisLockBackend implements LockBackend {
     private final RedisScript renew;
     private final RedisScript acknowledgedKeep;
     private final RedisScript keep = RedisScript.load(RedisLockBackend.class, "keep");
-    private final RedisScript abandon = RedisScript.load(RedisLockBackend.class, "next-grant", "arrivals", "abandon");
+    private final RedisScript abandon =
+            ArrivalOrder.FUNCTIONS.followedBy(RedisScript.load(RedisLockBackend.class, "next-grant", "abandon"));
     private final String client = ClientNames.next();
     private final AtomicLong candidates = new AtomicLong();
     private final RedisWakeups wakeups;
     private final RedisReleases releases;
     private final RedisHandOvers handOvers = new RedisHandOvers();
-    private final ArrivalKeys arrivals = new ArrivalKeys();
+    private final ArrivalOrder arrivals = new ArrivalOrder(RedisKeys.ALL);
     private final RedisRenewals renewals = new RedisRenewals(this);
     private final RedisReadWriteLocks readWrite;
     private final Executor scans = Threads.ofOpener().perTask("coordkit-redis-scan");
@@ -61,7 +62,7 @@ final class RedisLockBackend implements LockBackend {
         this.redis = redis;
         this.onClose = onClose;
         this.acks = acks;
-        this.request = acks.load("next-grant", "arrivals", "request");
+        this.request = ArrivalOrder.FUNCTIONS.followedBy(acks.load("next-grant", "request"));
         this.renew = acks.load("renew");
         this.acknowledgedKeep = acks.load("keep");
         this.readWrite = new RedisReadWriteLocks(this, acks);
@@ -132,8 +133,10 @@ final class RedisLockBackend implements LockBackend {
     CompletionStage<Result> request(RedisKeys keys, List<String> arguments) {
         return handOvers.after(
                 keys.lock(),
-                () -> arrivals.run(order -> acks.run(
-                        request, List.of(keys.lock(), keys.highWater(), keys.queue(), order.apply(keys)), arguments)));
+                () -> arrivals.run(byArrival -> acks.run(
+                        request,
+                        List.of(keys.lock(), keys.highWater(), keys.queue(), keys.order(byArrival)),
+                        arguments)));
     }
 
     /**
@@ -166,11 +169,10 @@ final class RedisLockBackend implements LockBackend {
     }
 
     private CompletionStage<List<Object>> abandon(List<RedisReleases.Release> batch) {
-        return arrivals.run(order -> abandon(batch, order));
+        return arrivals.run(byArrival -> abandon(batch, byArrival));
     }
 
-    private CompletionStage<List<Object>> abandon(
-            List<RedisReleases.Release> batch, Function<RedisKeys, String> order) {
+    private CompletionStage<List<Object>> abandon(List<RedisReleases.Release> batch, boolean byArrival) {
         List<String> keys = new ArrayList<>();
         List<String> arguments = new ArrayList<>();
         arguments.add(wakeups.channelPrefix(batch.get(0).keys()));
@@ -178,7 +180,7 @@ final class RedisLockBackend implements LockBackend {
         for (RedisReleases.Release release : batch) {
             keys.add(release.keys().lock());
             keys.add(release.keys().queue());
-            keys.add(order.apply(release.keys()));
+            keys.add(release.keys().order(byArrival));
             arguments.add(release.candidate());
             arguments.add(release.maybeQueued() ? "1" : "0");
             arguments.add(release.knewGrant() ? "1" : "0");

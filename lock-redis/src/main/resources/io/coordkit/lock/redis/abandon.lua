@@ -16,8 +16,6 @@ local refusal
 local function pass_on(lock, queue, arrivals, gives)
   local turn = 1
   while turn <= tonumber(ARGV[2]) and redis.call('ZCOUNT', queue, '-inf', '+inf') > 0 do
-    -- A Redis without free memory refuses SET and ZADD only as the first write of a script. This one is harmless.
-    redis.call('ZREM', queue, '')
     local waiter, expiry = first_waiter(queue, arrivals, time)
     -- A grant is published only if the waiter listens on this server. After a failover, it may still listen on another
     -- one. PUBLISH would not count it, but it would receive the grant of a lock that it was never given.

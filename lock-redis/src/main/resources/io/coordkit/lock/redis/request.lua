@@ -6,7 +6,7 @@
 --       counts as dead, or 0 if it does not wait
 -- Returns {1, grant} if the candidate has the lock, else {0, remaining TTL of the holder in ms}. A candidate that waits
 --         also gets the holder's grant, the time in ms for which it stays in the queue, '1' if the holder belongs to
---         another client, and '1' if it has found a waiter of an older release that expires much earlier
+--         another client, and '1' if it is outrun; see enqueue
 local held = redis.call('GET', KEYS[1])
 if held then
   local space = string.find(held, ' ', 1, true)
@@ -22,26 +22,10 @@ if held then
   if stay == 0 then
     return {0, left}
   end
-  local time = redis.call('TIME')
-  local now = time[1] * 1000 + math.floor(time[2] / 1000)
-  local differ = redis.call('ZCOUNT', KEYS[3], '-inf', '+inf') ~= redis.call('ZCOUNT', KEYS[4], '-inf', '+inf')
-  local older = differ and adopt(KEYS[3], KEYS[4], time)
-  local expiry = ARGV[3] == '1' and redis.call('ZSCORE', KEYS[3], ARGV[1])
-  if not expiry or expiry - now < stay / 2 or expiry - now > stay then
-    expiry = now + stay
-    redis.call('ZADD', KEYS[3], string.format('%.0f', expiry), ARGV[1])
-    redis.call('ZADD', KEYS[4], 'NX', string.format('%.0f', time[1] * 1000000 + time[2]), ARGV[1])
-  end
-  -- Never shortened, because another waiter's TTL may be longer. Set to twice the TTL, so that few requests extend them.
-  for key = 3, 4 do
-    if redis.call('PTTL', KEYS[key]) < stay then
-      redis.call('PEXPIRE', KEYS[key], 2 * stay)
-    end
-  end
+  local queued, outrun = enqueue(KEYS[3], KEYS[4], ARGV[1], stay, ARGV[3] == '1', redis.call('TIME'))
   local client = string.match(ARGV[1], '^[^:]+:')
   local is_others = string.find(held, client, 1, true) and '0' or '1'
-  local is_outrun = older and older - now < stay / 2 and '1' or '0'
-  return {0, left, string.match(held, '^%S+ (%d+)'), string.format('%.0f', expiry - now), is_others, is_outrun}
+  return {0, left, string.match(held, '^%S+ (%d+)'), string.format('%.0f', queued), is_others, outrun and '1' or '0'}
 end
 
 local grant = next_grant(redis.call('TIME'), KEYS[2])

@@ -95,7 +95,9 @@ class RedisArrivalsTest {
 
     @Test
     void waiterBehindShortLeasesOfAnOlderRelease_comesFirstByExpiry_andConfirmsItsGrant() throws Exception {
+        RedisRequest removed = waiter(TTL);
         olderWaiter(ofMinutes(2));
+        server.command("ZREM", keys.queue(), removed.id()); // both sets have the same size
         CompletableFuture<Boolean> woken = new CompletableFuture<>();
         RedisMutexRequest plain = (RedisMutexRequest) backend.stand(name, TTL, () -> woken.complete(true));
         get(plain.request());

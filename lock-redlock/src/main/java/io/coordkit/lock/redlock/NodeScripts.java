@@ -1,5 +1,6 @@
 package io.coordkit.lock.redlock;
 
+import io.coordkit.redis.internal.ArrivalOrder;
 import io.coordkit.redis.internal.RedisScript;
 
 /** All Lua scripts that run on the nodes. */
@@ -18,12 +19,12 @@ record NodeScripts(
         String fitness = "fitness";
         return new NodeScripts(
                 script(fitness, "inspect"),
-                script(fitness, "vote"),
+                ArrivalOrder.FUNCTIONS.followedBy(script(fitness, "vote")),
                 script(fitness, "vote-again", "renew"),
                 script(fitness, "keep"),
                 script(fitness, "vote-again", "restore"),
                 script("withdraw"),
-                script("abandon"),
+                ArrivalOrder.FUNCTIONS.followedBy(script("abandon")),
                 script("admin-inspect"),
                 script("admin-revoke"));
     }

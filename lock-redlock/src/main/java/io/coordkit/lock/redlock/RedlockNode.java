@@ -1,6 +1,7 @@
 package io.coordkit.lock.redlock;
 
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.redis.internal.ArrivalOrder;
 import io.coordkit.redis.internal.ChannelRights;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.internal.RedisScript;
@@ -27,6 +28,7 @@ final class RedlockNode {
     private final NodeScripts scripts;
     private final List<String> rules;
     private final ChannelRights rights;
+    private final ArrivalOrder arrivals = new ArrivalOrder(RedlockKeys.ALL);
     private final Executor scans = Threads.ofOpener().perTask("coordkit-redis-scan");
 
     /**
@@ -57,10 +59,12 @@ final class RedlockNode {
      */
     CompletableFuture<List<Object>> vote(
             RedlockKeys keys, String candidate, long value, String ttlMillis, boolean yields) {
-        return run(
-                scripts.vote(),
-                List.of(RedlockKeys.MARKER, keys.lock(), keys.highWater(), keys.queue()),
-                withRules(candidate, Long.toString(value), ttlMillis, yields ? "1" : "0"));
+        List<String> arguments = withRules(candidate, Long.toString(value), ttlMillis, yields ? "1" : "0");
+        return arrivals.run(byArrival -> run(
+                        scripts.vote(),
+                        List.of(RedlockKeys.MARKER, keys.lock(), keys.highWater(), keys.queue(), keys.order(byArrival)),
+                        arguments))
+                .toCompletableFuture();
     }
 
     /** Removes the node's vote if it is for this request and this value. */
@@ -72,11 +76,11 @@ final class RedlockNode {
     CompletableFuture<List<Object>> abandon(RedlockKeys keys, String candidate) {
         return connection
                 .client()
-                .thenCompose(redis -> scripts.abandon()
-                        .run(
-                                redis,
-                                List.of(keys.lock(), keys.queue()),
-                                List.of(candidate, redis.nameInRedis(RedlockKeys.CHANNEL_PREFIX), MAX_SKIPPED))
+                .thenCompose(redis -> arrivals.run(byArrival -> scripts.abandon()
+                                .run(
+                                        redis,
+                                        List.of(keys.lock(), keys.queue(), keys.order(byArrival)),
+                                        List.of(candidate, redis.nameInRedis(RedlockKeys.CHANNEL_PREFIX), MAX_SKIPPED)))
                         .thenApply(reply -> rights.check(redis, reply)));
     }
 

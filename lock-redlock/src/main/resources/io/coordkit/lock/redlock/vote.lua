@@ -1,10 +1,10 @@
 -- Votes for a candidate (a lock request) and the value that it proposes. The lock must be free, and the value must be
 -- higher than all values of the bucket that this node has voted for. If the lock is not free, the candidate is queued.
--- KEYS  1 marker, 2 lock, 3 highest value of the bucket, 4 queue
+-- KEYS  1 marker, 2 lock, 3 highest value of the bucket, 4 queue, 5 arrivals
 -- ARGV  1 max TTL in ms, 2 number of nodes, 3 candidate, 4 proposed value, 5 TTL in ms, 6 '1' if the candidate
 --       leaves a free lock to an earlier waiter
--- Returns {1} if the node has voted for the candidate, {0, vote, its remaining TTL in ms} if it has voted for another
---         one, {2, highest value} if the proposed value is too low, or a refusal if the node must not vote
+-- Returns {1} if the node has voted for the candidate, {0, vote, ms after which to ask again} if the lock is
+--         busy, {2, highest value} if the proposed value is too low, or a refusal if the node must not vote
 local refused = refusal()
 if refused then
   return refused
@@ -19,22 +19,14 @@ if vote == ARGV[3] .. ' ' .. ARGV[4] then -- a repeated call
   return {1}
 end
 if held and string.sub(held, 1, string.len(ARGV[3]) + 1) ~= ARGV[3] .. ' ' or not held and ARGV[6] == '1' then
-  local time = redis.call('TIME')
-  local now = time[1] * 1000 + math.floor(time[2] / 1000)
-  local expiry = redis.call('ZSCORE', KEYS[4], ARGV[3])
-  if not expiry or expiry - now < ARGV[5] / 2 then -- a candidate that asks more often keeps its position in the queue
-    -- Waiters are woken by expiry. So an entry lasts as long as those ahead, or a short lease would always overtake them.
-    local last = redis.call('ZRANGE', KEYS[4], -1, -1, 'WITHSCORES')[2]
-    expiry = math.max(now + ARGV[5], last and last + 1 or 0)
-    redis.call('ZADD', KEYS[4], string.format('%.0f', expiry), ARGV[3])
+  local time, ttl = redis.call('TIME'), tonumber(ARGV[5])
+  local left = held and redis.call('PTTL', KEYS[2]) or 100 -- if the earlier waiter leaves, the candidate soon asks again
+  local _, outrun = enqueue(KEYS[4], KEYS[5], ARGV[3], ttl, true, time)
+  if outrun and ttl > 1000 then -- so it expires first, and must ask again before that
+    enqueue(KEYS[4], KEYS[5], ARGV[3], 1000, true, time)
+    left = math.min(left, 300)
   end
-  if redis.call('PTTL', KEYS[4]) < expiry - now then -- never shortened, because another waiter's TTL may be longer
-    redis.call('PEXPIRE', KEYS[4], string.format('%.0f', expiry - now))
-  end
-  if not held then
-    return {0, 'an earlier waiter', '100'} -- if that one leaves instead, the candidate soon asks again
-  end
-  return {0, vote or held, tostring(redis.call('PTTL', KEYS[2]))}
+  return {0, vote or held or 'an earlier waiter', tostring(left)}
 end
 
 local mark = redis.call('GET', KEYS[3])
@@ -43,5 +35,5 @@ if mark and tonumber(mark) >= tonumber(ARGV[4]) then
 end
 redis.call('SET', KEYS[3], ARGV[4])
 redis.call('SET', KEYS[2], ARGV[3] .. ' ' .. ARGV[4], 'PX', ARGV[5])
-redis.call('ZREM', KEYS[4], ARGV[3])
+leave(KEYS[4], KEYS[5], ARGV[3])
 return {1}

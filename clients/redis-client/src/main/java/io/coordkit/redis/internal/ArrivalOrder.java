@@ -1,6 +1,5 @@
-package io.coordkit.lock.redis;
+package io.coordkit.redis.internal;
 
-import io.coordkit.redis.internal.RedisFailure;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -9,29 +8,40 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Chooses the key that orders the waiters of a mutex. Normally this is {@link RedisKeys#arrivals}. An account that is
- * limited to the keys of release 7 may not use it, and its scripts then order the waiters by their expiry. Thread-safe.
+ * Orders the waiters of a mutex by their arrival, in a second key beside its queue; see {@code arrivals.lua}. An account
+ * that is limited to the keys of release 7 may not use that key. Its waiters are then ordered by their expiry. Thread-safe.
  */
-final class ArrivalKeys {
-    private static final Logger log = LoggerFactory.getLogger(ArrivalKeys.class);
+public final class ArrivalOrder {
+    /** Scripts that change a queue begin with these functions. */
+    public static final RedisScript FUNCTIONS = RedisScript.load(ArrivalOrder.class, "arrivals");
 
+    private static final Logger log = LoggerFactory.getLogger(ArrivalOrder.class);
+
+    private final String allKeys;
     private final AtomicBoolean forbidden = new AtomicBoolean();
 
-    /** @param script runs a script with the key that its argument selects */
-    <T> CompletionStage<T> run(Function<Function<RedisKeys, String>, CompletionStage<T>> script) {
+    /** @param allKeys the pattern of the keys that the account should be allowed */
+    public ArrivalOrder(String allKeys) {
+        this.allKeys = allKeys;
+    }
+
+    /** @param script runs a script. Its argument is false if it must pass the queue in place of the key of arrivals */
+    public <T> CompletionStage<T> run(Function<Boolean, CompletionStage<T>> script) {
         if (forbidden.get()) {
-            return script.apply(RedisKeys::queue);
+            return script.apply(false);
         }
-        return script.apply(RedisKeys::arrivals)
+        return script.apply(true)
                 .exceptionallyCompose(failure -> RedisFailure.isRefusedKey(RedisFailure.reason(failure))
-                        ? script.apply(RedisKeys::queue).thenApply(this::workedWithout)
+                        ? script.apply(false).thenApply(this::workedWithout)
                         : CompletableFuture.failedStage(failure));
     }
 
     private <T> T workedWithout(T reply) {
         if (!forbidden.getAndSet(true)) {
-            log.warn("This Redis user may not use the keys ck:{*}:a:NAME, so waiters with a short lease can starve the"
-                    + " others. Allow it all keys that begin with ck:, and restart the application");
+            log.warn(
+                    "This Redis user may not use the keys that order a lock's waiters, so waiters with a short lease can"
+                            + " starve the others. Allow it the keys {}, and restart the application",
+                    allKeys);
         }
         return reply;
     }

@@ -38,6 +38,11 @@ public final class RedisScript {
                 Arrays.stream(names).map(name -> read(home, name)).collect(Collectors.joining()));
     }
 
+    /** Returns this script, followed by another one that may call its functions. */
+    public RedisScript followedBy(RedisScript next) {
+        return new RedisScript(text + next.text);
+    }
+
     private static String read(Class<?> home, String name) {
         try (InputStream in = home.getResourceAsStream(name + ".lua")) {
             if (in == null) {
