@@ -216,8 +216,8 @@ final class LockEntry {
     private synchronized boolean isKnownBusy(LockDriver lock, Waiter waiter) {
         boolean answeredMeanwhile = answeredAt != null && answeredAt - waiter.startedAt() > 0;
         // An earlier answer counts only for a call that has not given the store its full time.
-        boolean answeredBefore = waiter.waits() && (holder != null || admission.isAnyQueued());
-        return admission.hasRival(lock) && (answeredBefore || answeredMeanwhile);
+        boolean answeredBefore = waiter.waits() && admission.isAnyQueued();
+        return admission.hasRival(lock) && (holder != null || answeredBefore || answeredMeanwhile);
     }
 
     /** Returns why the lock is not known to be busy for a waiter that is held back. */
