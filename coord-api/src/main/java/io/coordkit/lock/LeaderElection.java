@@ -105,6 +105,7 @@ public final class LeaderElection implements AutoCloseable {
     /**
      * Ends this candidate's term, and does nothing if it has none. The candidate stays in the election, but lets the
      * others go first for 3 seconds. This method stops the leader's code as {@link #close} does, and waits as long.
+     * So do not call it from work for whose end {@link LeaderListener#deposed} waits.
      */
     public void resign() {
         candidate.resign();

@@ -14,9 +14,12 @@ import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.LockRuntime;
 import io.coordkit.lock.Locks;
 import io.coordkit.lock.memory.MemoryLocks;
+import io.coordkit.lock.spi.AdminBackend;
+import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.time.ManualScheduler;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -26,7 +29,10 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.Executors;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -182,6 +188,48 @@ class StandingElectionTest {
         store.forget(marker);
         assertThat(address()).as("without listing the locks").hasValue("a");
         assertThat(calls).isEmpty();
+    }
+
+    @Test
+    void concurrentReadersOfTheAddress_shareOneListing() throws Exception {
+        join("a");
+        expect("a elected");
+        AtomicInteger listings = new AtomicInteger();
+        CompletableFuture<Void> answers = new CompletableFuture<>();
+        LockBackend backend = store.backend();
+        AdminBackend admin = backend.admin().orElseThrow();
+        AdminBackend slow = replacing(AdminBackend.class, admin, "list", () -> {
+            listings.incrementAndGet();
+            return answers.thenCompose(now -> admin.list("jobs/leader/", 10));
+        });
+        try (LockClient reader = Locks.on(
+                replacing(LockBackend.class, backend, "admin", () -> Optional.of(slow)),
+                LockOptions.DEFAULTS,
+                LockRuntime.standard(CoordObserver.NONE))) {
+            List<FutureTask<Optional<String>>> lookups = new ArrayList<>();
+            for (int i = 0; i < 3; i++) {
+                lookups.add(new FutureTask<>(() ->
+                        LeaderElection.leaderOf(reader, "jobs").orElseThrow().address()));
+                Thread thread = new Thread(lookups.get(i));
+                thread.start();
+                Patiently.await(
+                        "the lookup", PATIENCE, () -> thread.getState().name().endsWith("WAITING"));
+            }
+            answers.complete(null);
+
+            for (FutureTask<Optional<String>> lookup : lookups) {
+                assertThat(lookup.get()).hasValue("a");
+            }
+            assertThat(listings).hasValue(1);
+        }
+    }
+
+    private static <T> T replacing(Class<T> type, T target, String name, Supplier<Object> result) {
+        return type.cast(Proxy.newProxyInstance(
+                type.getClassLoader(),
+                new Class<?>[] {type},
+                (proxy, method, arguments) ->
+                        method.getName().equals(name) ? result.get() : method.invoke(target, arguments)));
     }
 
     @Test

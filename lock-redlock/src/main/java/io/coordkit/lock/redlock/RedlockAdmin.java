@@ -78,7 +78,9 @@ final class RedlockAdmin implements AdminBackend {
 
     @Override
     public CompletionStage<List<String>> list(String prefix, int limit) {
+        // The first attempt does not wait long for a dead node. The second has time to scan many other keys.
         return fromNodes(node -> node.names(prefix), backend.options().nodeTimeout())
+                .exceptionallyCompose(tooFew -> fromNodes(node -> node.names(prefix), PAGE_TIMEOUT))
                 .thenApply(all -> {
                     Map<String, Integer> nodes = new HashMap<>();
                     for (Set<String> names : all.values()) {
