@@ -158,7 +158,7 @@ public final class MultiLock {
                 return (wait.isZero() ? mutex.tryAcquire() : mutex.tryAcquire(wait))
                         .map(CompletableFuture::completedFuture)
                         .orElseThrow(() -> new LockTimeoutException(name, "is busy", null));
-            } catch (InterruptedException e) {
+            } catch (InterruptedException | LockException e) {
                 return CompletableFuture.failedFuture(e);
             }
         }

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.lock.FencedLock;
+import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.LockRuntime;
@@ -18,12 +19,14 @@ import io.coordkit.lock.ReentrantMultiLock;
 import io.coordkit.lock.memory.MemoryLocks;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordEvent.LockAcquired;
+import io.coordkit.observe.CoordEvent.LockNotAcquired;
 import io.coordkit.observe.CoordEvent.LockRequested;
 import io.coordkit.testkit.time.ManualScheduler;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -46,6 +49,8 @@ class LeasedMultiLockTest {
     private Runnable beforeLastLock = () -> {};
     private Runnable afterLastLock = () -> {};
     private int attempts;
+    /** Holds a lock until it has refused a call. */
+    private @Nullable Hold rival;
 
     /** The ways to acquire a multi-lock. Each returns the shortest rest of a lease. */
     enum Call {
@@ -72,6 +77,8 @@ class LeasedMultiLockTest {
     private void on(CoordEvent event) {
         if (event instanceof LockRequested requested && requested.lock().equals("c") && ++attempts == 1) {
             beforeLastLock.run();
+        } else if (event instanceof LockNotAcquired && rival != null) {
+            rival.close();
         } else if (event instanceof LockAcquired acquired && acquired.lock().equals("c") && attempts == 1) {
             afterLastLock.run();
         }
@@ -109,8 +116,21 @@ class LeasedMultiLockTest {
 
     @ParameterizedTest
     @EnumSource
-    void aLeaseThatEndsDuringTheWait_startsTheCallAgain(Call call) throws InterruptedException {
+    void leasesThatEndDuringTheWait_areTakenAgain_withoutAnotherWaitForTheLastLock(Call call)
+            throws InterruptedException {
         beforeLastLock = () -> time.advance(ofSeconds(6));
+        assertThat(call.acquire(this, PATIENCE)).isBetween(ALMOST_THE_LEASE, LEASE);
+        assertThat(attempts).isOne();
+        assertThat(locked()).containsExactly("a", "b", "c");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void anEndedLeaseThatAnotherCallerHasTaken_startsTheCallAgain(Call call) throws InterruptedException {
+        beforeLastLock = () -> {
+            time.advance(ofSeconds(6));
+            rival = client.mutex("b").acquireAsync(PATIENCE).join();
+        };
         assertThat(call.acquire(this, PATIENCE)).isBetween(ALMOST_THE_LEASE, LEASE);
         assertThat(attempts).isEqualTo(2);
     }

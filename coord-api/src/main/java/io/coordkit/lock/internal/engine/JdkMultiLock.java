@@ -126,21 +126,43 @@ public final class JdkMultiLock implements ReentrantMultiLock {
 
     /** Enters all locks, or leaves the thread with the entries that it had before. */
     private <E extends Exception> boolean enterAll(CombinedWait wait, Awaiting<E> awaiting, Entry<E> entry) throws E {
-        int entered = 0;
+        List<FencedLock> entered = new ArrayList<>();
         boolean complete = false;
         try {
-            while (entered < locks.size() && entry.enter(locks.get(entered), wait)) {
-                entered++;
+            while (entered.size() < locks.size() && entry.enter(locks.get(entered.size()), wait)) {
+                entered.add(locks.get(entered.size()));
             }
-            complete = entered == locks.size() && areAllHeld() && restartLeases(wait, awaiting) && areAllHeld();
+            complete = entered.size() == locks.size()
+                    && retakeEnded(entered)
+                    && areAllHeld()
+                    && restartLeases(wait, awaiting)
+                    && areAllHeld();
             return complete;
         } finally {
             if (complete) {
                 entries.add(1);
             } else {
-                var unused = leave(locks.subList(0, entered)); // nobody has relied on these entries
+                var unused = leave(entered); // nobody has relied on these entries
             }
         }
+    }
+
+    /**
+     * Takes the locks again whose leases have ended during the wait for a later one. Starting again would lose the turn
+     * for that one, and so never end if its queue is longer than the lease. A call without a wait cannot deadlock.
+     */
+    private boolean retakeEnded(List<FencedLock> entered) {
+        for (FencedLock lock : locks) {
+            if (lease != null && !isHeld(lock)) {
+                entered.remove(lock);
+                var unused = leave(List.of(lock));
+                if (!lock.tryLock()) {
+                    return false;
+                }
+                entered.add(lock);
+            }
+        }
+        return true;
     }
 
     private boolean areAllHeld() {

@@ -2,6 +2,7 @@ package io.coordkit.lock.internal.engine;
 
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.Hold;
+import io.coordkit.lock.LockException;
 import io.coordkit.lock.LockLostException;
 import io.coordkit.lock.LockTimeoutException;
 import io.coordkit.lock.LockUnreachableException;
@@ -16,7 +17,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Acquires several locks, or none. It requests one lock at a time in the order of the names, so that two callers cannot
- * deadlock, and then restarts their leases. If a lock is lost meanwhile, it releases all, and starts again.
+ * deadlock, and then restarts their leases. A lock that is lost meanwhile is taken again if it is free, which cannot deadlock
+ * either. Otherwise this class releases all, and starts again.
  *
  * <p>Each step starts the next one, so only one thread at a time works here. If the steps block, and return completed
  * futures, that is always the caller's thread.
@@ -34,6 +36,8 @@ public final class MultiRequest<T> {
 
     private volatile @Nullable CompletableFuture<Hold> pending;
     private @Nullable CompletableFuture<?> leases;
+    /** The position up to which this attempt has looked for lost locks; -1 until it has all locks. */
+    private int retaken = -1;
 
     /** The calls to the store. */
     public interface Steps {
@@ -104,6 +108,11 @@ public final class MultiRequest<T> {
         if (holds.size() < names.size()) {
             return request(nextName());
         }
+        while (leases == null && ++retaken < names.size()) {
+            if (!holds.get(retaken).isHeld() && !reentered.containsKey(names.get(retaken))) {
+                return await(steps.acquire(names.get(retaken), Duration.ZERO));
+            }
+        }
         boolean allHeld = holds.stream().allMatch(Hold::isHeld);
         if (allHeld && leases == null) {
             leases = steps.restartLeases(acquired(), wait.left());
@@ -117,13 +126,16 @@ public final class MultiRequest<T> {
         }
         closeHolds();
         leases = null;
+        retaken = -1;
         return request(nextName());
     }
 
     private void takeAnswer() {
         CompletableFuture<Hold> answered = pending;
         pending = null;
-        if (answered != null) {
+        if (answered != null && retaken >= 0) {
+            replaceLost(answered);
+        } else if (answered != null) {
             boolean fromStore = !reentered.containsKey(nextName());
             holds.add(answered.join());
             if (fromStore) {
@@ -132,11 +144,26 @@ public final class MultiRequest<T> {
         }
     }
 
+    private void replaceLost(CompletableFuture<Hold> answered) {
+        try {
+            holds.set(retaken, answered.join()).close();
+        } catch (CompletionException e) {
+            if (!(e.getCause() instanceof LockException)) {
+                throw e;
+            }
+            retaken = names.size(); // the lost hold stays, and ends this attempt
+        }
+    }
+
     private CompletableFuture<Hold> request(String name) {
         Hold outer = reentered.get(name);
-        CompletableFuture<Hold> request = outer != null
-                ? CompletableFuture.completedFuture(outer.reenter())
-                : steps.acquire(name, wait.isOver() ? Duration.ZERO : wait.left());
+        return await(
+                outer != null
+                        ? CompletableFuture.completedFuture(outer.reenter())
+                        : steps.acquire(name, wait.isOver() ? Duration.ZERO : wait.left()));
+    }
+
+    private CompletableFuture<Hold> await(CompletableFuture<Hold> request) {
         pending = request;
         withdrawIfCancelled();
         return request;
