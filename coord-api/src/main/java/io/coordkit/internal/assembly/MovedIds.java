@@ -8,6 +8,7 @@ import io.coordkit.config.internal.SpellingSuggestion;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.IdViews;
 import io.coordkit.id.internal.RangeCounter;
+import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
@@ -50,7 +51,10 @@ final class MovedIds {
         if (start >= before) {
             return;
         }
-        String problem = "The application's database has given out the ids up to " + (before - 1) + ", and "
+        String table = Collections.max(onDatabase.entrySet(), Map.Entry.comparingByValue())
+                .getKey();
+        String problem = "The application's database has given out the ids up to " + (before - 1) + " (table=" + table
+                + "), and "
                 + ids.fullKey("store") + " names a store that is not so far yet. See 'Changing the source of ids' in"
                 + " docs/reference/ids.md";
         if (own == 0 || own < onDatabase.getOrDefault(DEFAULT_TABLE, 0L)) {

@@ -86,7 +86,7 @@ public final class MySqlReplication {
         return isOn(semiSync("enabled"));
     }
 
-    /** Returns a warning with its remedy, if commits do not wait for a replica now although there should be one. */
+    /** Returns a warning with its remedy, if no replica acknowledges the commits now although there should be one. */
     public Optional<String> risk(String database) {
         String loss = ". A failover may lose acknowledged commits, and with them locks, transaction decisions or IDs. ";
         if (!mayFailOver()) {
@@ -96,6 +96,10 @@ public final class MySqlReplication {
             return Optional.of("Database " + database + " has fallen back from semi-synchronous to asynchronous"
                     + " replication, because no replica has answered in time" + loss
                     + "Connect a semi-synchronous replica, and raise " + name("timeout") + ". See " + RECIPE);
+        }
+        if (isSemiSynchronous() && semiSync("clients").equals("0") && !showsReplicas) {
+            return Optional.of("Database " + database + " has no semi-synchronous replica, so each commit waits until "
+                    + name("timeout") + " is over. Connect a replica. See " + RECIPE);
         }
         boolean waits = isSemiSynchronous() && !semiSync("clients").equals("0");
         return showsReplicas && !waits

@@ -40,6 +40,8 @@ final class RangeFetch {
     /** The counter of the previous call, if that call has discarded its range. */
     private @Nullable CounterWatch justSkipped;
 
+    private int lossesInARow;
+
     /** @param limit the first ID that the generator cannot issue */
     RangeFetch(String tag, RangeAllocator allocator, CoordObserver observer, LongSupplier ticker, long limit) {
         this.tag = tag;
@@ -57,7 +59,7 @@ final class RangeFetch {
      *
      * @param wanted the number of IDs to request
      * @param onLoss runs as soon as a range shows that the store has lost writes
-     * @throws IdUnavailableException if the allocator returned no range
+     * @throws IdUnavailableException if the allocator returned no range, or keeps going back
      */
     Optional<Segment> next(long wanted, Runnable onLoss) {
         // A failed jump may have moved the counter nevertheless. So an ordinary range precedes the next one.
@@ -79,11 +81,19 @@ final class RangeFetch {
     private boolean accepts(IdRange range, boolean isJump, Runnable onLoss) {
         CounterWatch watch = watches.computeIfAbsent(
                 (range.from() - 1) / range.size() % counterCount, first -> new CounterWatch(counterCount));
-        if (range.from() < watch.position()) {
+        boolean wentBack = range.from() < watch.position();
+        if (wentBack) {
             onLoss.run();
             report(watch.position(), range.from());
         }
         justSkipped = watch.accepts(range, isJump) ? null : watch;
+        lossesInARow = justSkipped == null ? 0 : lossesInARow + (wentBack ? 1 : 0);
+        if (wentBack && lossesInARow > counterCount) { // as a failure, the next call comes after a pause
+            throw new IdUnavailableException(
+                    tag,
+                    "the allocator returned " + range + ", so its counter keeps going back. Check its store",
+                    null);
+        }
         return justSkipped == null;
     }
 

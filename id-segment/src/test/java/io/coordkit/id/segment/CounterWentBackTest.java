@@ -1,6 +1,7 @@
 package io.coordkit.id.segment;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.id.IdGenerator;
 import io.coordkit.id.IdRange;
@@ -75,6 +76,18 @@ class CounterWentBackTest {
         assertThat(take(fetch, 1)).isEqualTo(31 + 100 * 10);
         assertThat(allocator.requests).containsExactly(0L, 0L, 0L, 0L, 1_010L, 0L);
         assertThat(losses()).containsExactly(new IdCounterWentBack("order", 31, 11));
+    }
+
+    @Test
+    void counterThatKeepsGoingBack_failsTheFetch_whichIsThenRetriedAfterAPause() {
+        RangeFetch fetch = fetch(allocator, Long.MAX_VALUE);
+        take(fetch, 1);
+        allocator.nextFrom.set(1);
+        assertThat(fetch.next(0, () -> {})).isEmpty();
+        allocator.nextFrom.set(1);
+
+        assertThatThrownBy(() -> fetch.next(0, () -> {})).hasMessageContaining("keeps going back");
+        assertThat(take(fetch, 1)).isGreaterThan(1_000);
     }
 
     @Test

@@ -55,6 +55,13 @@ class DoctorReplicationTest {
         String set = "SET GLOBAL rpl_semi_sync_" + source;
         doctor(url).has("ok", CHECK, "Commits wait for a replica");
 
+        try (Connection second = DriverManager.getConnection(servers.second().jdbcUrl(""));
+                Statement statement = second.createStatement()) {
+            statement.execute(set + "_enabled = ON"); // as after a promotion
+            doctor(servers.second().jdbcUrl("shop")).has("warning", CHECK, "no semi-synchronous replica");
+            statement.execute(set + "_enabled = OFF");
+        }
+
         run(
                 servers,
                 set + "_timeout = 1000",

@@ -24,7 +24,8 @@ import org.jspecify.annotations.Nullable;
  * and on MySQL no other instance can commit it.
  *
  * <p>If an instance answers a call with a failure, the retry goes to another one, because only that instance may be
- * broken. The exception is a try whose earlier attempt may have prepared the branch there. Thread-safe.
+ * broken. The exception is a try whose earlier attempt may have prepared the branch there. For the same reason,
+ * a decision is retried there once. Thread-safe.
  */
 final class ConnectionChoice {
     /** A pin may never see its decision, for example after a takeover. It expires this long after the deadline. */
@@ -41,6 +42,7 @@ final class ConnectionChoice {
     private enum Known {
         NOTHING,
         MAY_BE_PREPARED,
+        DECISION_FAILED_ONCE,
         FAILED
     }
 
@@ -88,6 +90,8 @@ final class ConnectionChoice {
         return connection.pick(status -> {
             if (!decides) {
                 pins.computeIfPresent(branch, (same, now) -> now.after(status));
+            } else if (pin != null && pin.known() == Known.MAY_BE_PREPARED && isRefusedHere(status)) {
+                pins.replace(branch, new Pin(pin.connection(), pin.expires(), Known.DECISION_FAILED_ONCE));
             } else if (status.isOk() || isFailure(status) || (pin != null && pin.known() == Known.FAILED)) {
                 pins.remove(branch);
             }
@@ -100,6 +104,11 @@ final class ConnectionChoice {
             case OK, FAILED_PRECONDITION, DEADLINE_EXCEEDED, CANCELLED, INTERNAL -> false;
             default -> true;
         };
+    }
+
+    /** Whether the instance still runs, and has answered with a failure. */
+    private static boolean isRefusedHere(Status status) {
+        return isFailure(status) && status.getCode() != Status.Code.UNAVAILABLE;
     }
 
     /** If the pinned connection is lost, another one to the same address is the best guess. */

@@ -380,8 +380,27 @@ class BalancedChannelTest {
         });
         broken.failure = Status.UNKNOWN.asException();
 
-        assertThat(IntStream.rangeClosed(0, ConnectionBalancer.CONNECTIONS))
+        assertThat(IntStream.rangeClosed(0, ConnectionBalancer.CONNECTIONS + 1))
                 .anyMatch(retry -> succeeds(endpoint, "order-" + orders.get(), operation));
+    }
+
+    /** On MariaDB, only the instance that has prepared an XA branch can commit it. */
+    @Test
+    void aFailedConfirm_isRetriedOnceAtItsInstance() throws IOException {
+        Instance[] instances = {new Instance(), new Instance()};
+        BranchEndpoint endpoint = endpoint(name(instances[0].port(), instances[1].port()));
+        orderUntilCalled(endpoint, instances);
+        for (int order = 0; order < ConnectionBalancer.CONNECTIONS; order++) {
+            String gid = "prepared-" + order;
+            assertThat(succeeds(endpoint, gid, Operation.TRY)).isTrue();
+            Instance preparing = instances[instances[0].gids.contains(gid) ? 0 : 1];
+            preparing.failure = Status.UNKNOWN.asException();
+            assertThat(succeeds(endpoint, gid, Operation.CONFIRM)).isFalse();
+            preparing.failure = null;
+
+            assertThat(succeeds(endpoint, gid, Operation.CONFIRM)).isTrue();
+            assertThat(instancesOf(gid, instances)).isOne();
+        }
     }
 
     /** The first attempt may still prepare the branch, which only that instance can then commit. */

@@ -48,12 +48,11 @@ final class OtherCounters {
         Optional<Counter> highest = highest(sql, tag, search(sql));
         highest.ifPresent(counter -> log.warn(
                 "IDs '{}': the new counter starts above {}, the last ID in table {}. If a program still allocates IDs"
-                        + " there, stop it, or set coordkit.ids.{}.table={}",
+                        + " there, they collide. {}",
                 tag,
                 counter.last,
                 counter.table.shown(),
-                tag,
-                counter.kind.settingName()));
+                remedy(tag)));
         return highest.map(Counter::last).orElse(0L);
     }
 
@@ -66,22 +65,26 @@ final class OtherCounters {
     void warnIfBehind(Statements sql, String tag, long next) throws SQLException {
         Map<SqlRangeTable, QualifiedTable> known = found;
         Map<SqlRangeTable, QualifiedTable> others = known == null ? search(sql) : known;
-        if (others.isEmpty() || compared.contains(tag)) {
+        // Only one attempt, because the IDs must not wait for a table that they do not need.
+        if (others.isEmpty() || !compared.add(tag)) {
             return;
         }
         highest(sql, tag, others)
                 .filter(counter -> counter.last >= next)
                 .ifPresent(counter -> log.warn(
-                        "IDs '{}': the next ID is {}, but table {} has allocated the IDs up to {} for that name. If it is"
-                                + " the same sequence, IDs repeat: stop its generators, and set coordkit.ids.{}.table={}."
-                                + " Otherwise delete that table's row",
+                        "IDs '{}': the next ID is {}, but table {} has allocated the IDs up to {} for that name, so IDs"
+                                + " may repeat. {}",
                         tag,
                         next,
                         counter.table.shown(),
                         counter.last,
-                        tag,
-                        counter.kind.settingName()));
-        compared.add(tag);
+                        remedy(tag)));
+    }
+
+    private static String remedy(String tag) {
+        return "If it is the same sequence, stop all its generators, and choose one table with coordkit.ids." + tag
+                + ".table. Raise that table's counter above both, and delete the other one's row. If it is another"
+                + " sequence, rename yours";
     }
 
     /** Other software may have a table of such a name with other columns, as JPA's table generator often does. */

@@ -165,6 +165,18 @@ final class TicketTables implements RangeTable {
         return sql.one(found -> found.getLong(1), "SELECT MAX(ticket) FROM " + table);
     }
 
+    /** An account that may only insert into the tag's table can still draw tickets. */
+    private boolean mayBeInUse(SqlSession session, Tag row) throws SQLException {
+        try {
+            return newest(session, tables, row) > 0;
+        } catch (SQLException e) {
+            if (SqlFailureKind.of(e) != SqlFailureKind.NO_RIGHT) {
+                throw e;
+            }
+            return true;
+        }
+    }
+
     private Tickets open(SqlSession session, String tag, long startAbove) throws SQLException {
         Optional<Tag> row = find(session, tags, tag);
         if (row.isEmpty()) {
@@ -176,7 +188,7 @@ final class TicketTables implements RangeTable {
         }
         Tag found = row.orElseThrow(() -> new IdUnavailableException(
                 tag, "its row in the table id_ticket_tag was deleted during the call. Restore the row", null));
-        long last = newest(session, tables, found) > 0 ? 0 : Math.max(startAbove, others.startOfNew(session, tag));
+        long last = mayBeInUse(session, found) ? 0 : Math.max(startAbove, others.startOfNew(session, tag));
         long skipped = -Math.floorDiv(-last, found.step);
         // Needed even if the row existed: the client that inserted it may have died before creating the table.
         try {
