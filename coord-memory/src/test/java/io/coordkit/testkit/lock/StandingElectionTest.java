@@ -224,7 +224,7 @@ class StandingElectionTest {
         }
     }
 
-    private static <T> T replacing(Class<T> type, T target, String name, Supplier<Object> result) {
+    private static <T, R> T replacing(Class<T> type, T target, String name, Supplier<R> result) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(),
                 new Class<?>[] {type},

@@ -20,12 +20,12 @@ public final class ArrivalOrder {
     private final String allKeys;
     private final AtomicBoolean forbidden = new AtomicBoolean();
 
-    /** @param allKeys the pattern of the keys that the account should be allowed */
+    /** A warning asks for the right to the keys that match {@code allKeys}. */
     public ArrivalOrder(String allKeys) {
         this.allKeys = allKeys;
     }
 
-    /** @param script runs a script. Its argument is false if it must pass the queue in place of the key of arrivals */
+    /** Runs a script. The function's argument is false if it must pass the queue in place of the key of arrivals. */
     public <T> CompletionStage<T> run(Function<Boolean, CompletionStage<T>> script) {
         if (forbidden.get()) {
             return script.apply(false);
