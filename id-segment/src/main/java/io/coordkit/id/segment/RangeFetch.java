@@ -88,7 +88,7 @@ final class RangeFetch {
         }
         justSkipped = watch.accepts(range, isJump) ? null : watch;
         lossesInARow = justSkipped == null ? 0 : lossesInARow + (wentBack ? 1 : 0);
-        if (wentBack && lossesInARow > counterCount) { // as a failure, the next call comes after a pause
+        if (wentBack && lossesInARow > 2 * counterCount) { // as a failure, the next call comes after a pause
             throw new IdUnavailableException(
                     tag,
                     "the allocator returned " + range + ", so its counter keeps going back. Check its store",

@@ -82,8 +82,10 @@ class CounterWentBackTest {
     void counterThatKeepsGoingBack_failsTheFetch_whichIsThenRetriedAfterAPause() {
         RangeFetch fetch = fetch(allocator, Long.MAX_VALUE);
         take(fetch, 1);
-        allocator.nextFrom.set(1);
-        assertThat(fetch.next(0, () -> {})).isEmpty();
+        for (int loss = 0; loss < 2; loss++) {
+            allocator.nextFrom.set(1);
+            assertThat(fetch.next(0, () -> {})).isEmpty();
+        }
         allocator.nextFrom.set(1);
 
         assertThatThrownBy(() -> fetch.next(0, () -> {})).hasMessageContaining("keeps going back");
