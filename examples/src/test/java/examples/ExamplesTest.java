@@ -68,7 +68,8 @@ class ExamplesTest {
         assertThat(printedBy(() -> Election.main(new String[0])))
                 .contains("The leader is web-2:8080")
                 .filteredOn(line -> line.startsWith("web-"))
-                .startsWith("web-1:8080 starts its scheduler with token 1024", "web-1:8080 stops its scheduler")
+                .map(line -> line.replaceAll(" \\d+$", "")) // other examples use the same store
+                .startsWith("web-1:8080 starts its scheduler with token", "web-1:8080 stops its scheduler")
                 .contains("web-2:8080 stops its scheduler");
     }
 

@@ -9,7 +9,7 @@ import io.coordkit.internal.classpath.VersionConflict;
 import io.coordkit.lock.LockGuarantee;
 import io.coordkit.lock.LockGuarantees;
 import io.coordkit.lock.etcd.EtcdRequest.Rivals;
-import io.coordkit.lock.internal.TryGate;
+import io.coordkit.lock.internal.backend.TryGate;
 import io.coordkit.lock.spi.AdminBackend;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.ClientNames;

@@ -1,6 +1,6 @@
 package io.coordkit.lock.redlock;
 
-import io.coordkit.lock.internal.OwnWaiters;
+import io.coordkit.lock.internal.backend.OwnWaiters;
 import io.coordkit.redis.internal.RedisChannels;
 import io.coordkit.redis.internal.RedisConnection;
 import java.time.Duration;

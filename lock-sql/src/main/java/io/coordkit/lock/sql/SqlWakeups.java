@@ -5,7 +5,7 @@ import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlSession;
 import io.coordkit.jdbc.internal.background.BackgroundLoop;
 import io.coordkit.jdbc.internal.notify.NotificationListener;
-import io.coordkit.lock.internal.OwnWaiters;
+import io.coordkit.lock.internal.backend.OwnWaiters;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;

@@ -24,6 +24,7 @@ class InternalPackagesTest {
 
             // Locks and ids.
             modules("lock-* coord-memory redis-client").mayUse("lock.internal"),
+            modules("lock-etcd lock-zookeeper lock-sql lock-redlock").mayUse("lock.internal.backend"),
             modules("id-*").mayUse("id.internal"),
             modules("id-segment id-snowflake").mayUse("internal.assembly"),
 

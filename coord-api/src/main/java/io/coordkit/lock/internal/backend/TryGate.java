@@ -1,4 +1,4 @@
-package io.coordkit.lock.internal;
+package io.coordkit.lock.internal.backend;
 
 import io.coordkit.lock.spi.Answer;
 import java.time.Duration;

@@ -1,4 +1,4 @@
-package io.coordkit.lock.internal;
+package io.coordkit.lock.internal.backend;
 
 import java.util.HashMap;
 import java.util.LinkedHashSet;

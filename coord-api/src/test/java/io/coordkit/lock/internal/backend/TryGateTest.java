@@ -1,4 +1,4 @@
-package io.coordkit.lock.internal;
+package io.coordkit.lock.internal.backend;
 
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
