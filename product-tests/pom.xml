@@ -15,7 +15,8 @@
 
   <properties>
     <compatibility.skip>true</compatibility.skip>
-    <module.name>io.coordkit.product</module.name>
+    <!-- With a name below testkit, a released jar does not take these tests for a module of another release. -->
+    <module.name>io.coordkit.testkit.product</module.name>
   </properties>
 
   <dependencies>
