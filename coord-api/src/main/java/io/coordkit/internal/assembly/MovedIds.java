@@ -19,7 +19,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * With {@code Coordkit.on}, one line moves the ids of a tag from the application's database to another store. That store
- * would begin at 1 again. This class refuses such a move. Call it after the new store has opened.
+ * would begin at 1 again. This class rejects such a move from the default table, and warns of one from another
+ * table. Call it after the new store has opened.
  */
 final class MovedIds {
     private static final Logger log = LoggerFactory.getLogger(MovedIds.class);
@@ -57,7 +58,8 @@ final class MovedIds {
                 + "), and "
                 + ids.fullKey("store") + " names a store that is not so far yet. See 'Changing the source of ids' in"
                 + " docs/reference/ids.md";
-        if (own == 0 || own < onDatabase.getOrDefault(DEFAULT_TABLE, 0L)) {
+        // A row in another kind of table may belong to another application, so it proves nothing.
+        if (start < onDatabase.getOrDefault(DEFAULT_TABLE, 0L)) {
             throw new ConfigurationException("The ids of '" + tag + "' would repeat. " + problem);
         }
         log.warn("The IDs of '{}' may repeat. {}", tag, problem);

@@ -124,24 +124,19 @@ class OneObjectSettingsTest {
     }
 
     @Test
-    void idsThatMoveFromAnotherTableToEtcd_areRefusedIfNew_andOtherwiseGetAWarning() {
+    void idsThatMoveFromAnotherTableToEtcd_getAWarning() {
         String etcd = "etcd://" + Servers.shared().etcd().address();
         try (Coordkit kit = Coordkit.on(shop.pool)
                 .set("coordkit.ids." + name + ".table", "leaf-alloc")
                 .open()) {
             kit.ids(name).fill(new long[50]);
         }
-        assertThatThrownBy(() -> nextId(etcd)).hasMessageContainingAll("would repeat", "up to 50");
-
-        try (Bookshop other = new Bookshop(Database.H2);
-                Coordkit kit = Coordkit.on(other.pool)
-                        .set("coordkit.ids." + name + ".store", etcd)
-                        .open()) {
-            kit.ids(name).next();
-        }
         try (LoggedLines log = new LoggedLines()) {
-            assertThat(nextId(etcd)).isEqualTo(2);
-            assertThat(log.with("may repeat")).hasSize(1);
+            assertThat(nextId(etcd)).as("a new counter").isOne();
+            assertThat(nextId(etcd)).as("an existing counter").isEqualTo(2);
+            assertThat(log.with("may repeat"))
+                    .hasSize(2)
+                    .allMatch(line -> line.contains("up to 50 (table=leaf-alloc)"));
         }
         assertThat(nextId(shop.pool.getJdbcUrl()))
                 .as("a new counter beside the old table")
