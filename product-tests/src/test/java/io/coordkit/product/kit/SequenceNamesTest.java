@@ -83,11 +83,11 @@ class SequenceNamesTest {
         assertThat(next("order", "id-generator")).isOne();
         assertThat(next("order", "leaf-alloc")).isEqualTo(2);
         assertThat(log.with("starts above 1")).hasSize(1);
-        assertThat(log.with("IDs repeat")).isEmpty();
+        assertThat(log.with("may repeat")).isEmpty();
         Database.execute(database, "UPDATE leaf_alloc SET max_id = 9501");
 
         assertThat(next("order", "id-generator")).isEqualTo(2);
-        assertThat(log.with("IDs repeat")).singleElement().asString().contains("'order'", "leaf_alloc", "9500");
+        assertThat(log.with("may repeat")).singleElement().asString().contains("'order'", "leaf_alloc", "9500");
     }
 
     @Test
