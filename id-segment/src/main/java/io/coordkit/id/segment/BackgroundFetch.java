@@ -6,6 +6,7 @@ import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Runbook;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
@@ -36,6 +37,7 @@ final class BackgroundFetch {
     private final Consumer<Segment> onFetched;
     private final Runnable onLoss;
     private @Nullable RuntimeException failure;
+    private @Nullable ScheduledFuture<?> scheduled;
     private int failures;
     /** True while a fetch is running or scheduled, including the pauses between repeated calls. */
     private boolean active;
@@ -72,8 +74,20 @@ final class BackgroundFetch {
     /** Starts a fetch in the background. Does nothing if one is already active. */
     void start() {
         if (!closed && !active) {
-            active = fetchExecutor.run(this::fetch, 0);
+            active = schedule(0);
             failure = null;
+        }
+    }
+
+    private boolean schedule(long delayNanos) {
+        scheduled = fetchExecutor.schedule(this::fetch, delayNanos);
+        return scheduled != null;
+    }
+
+    /** Called while a caller waits for IDs; see {@link FetchExecutor#hurry}. */
+    void hurry() {
+        if (scheduled != null && !calling) {
+            fetchExecutor.hurry(scheduled);
         }
     }
 
@@ -127,7 +141,7 @@ final class BackgroundFetch {
             if (thrown == null) {
                 failure = null;
                 failures = 0;
-                active = fetched.isEmpty() && !closed && fetchExecutor.run(this::fetch, 0);
+                active = fetched.isEmpty() && !closed && schedule(0);
                 fetched.ifPresent(onFetched);
             } else {
                 failed(thrown);
@@ -145,8 +159,7 @@ final class BackgroundFetch {
         }
         failure = thrown;
         failures++;
-        active =
-                repeat && fetchExecutor.run(this::fetch, BACKOFF.after(failures).toNanos());
+        active = repeat && schedule(BACKOFF.after(failures).toNanos());
     }
 
     /** Starts no further call to the allocator. */

@@ -2,9 +2,12 @@ package io.coordkit.id.segment;
 
 import io.coordkit.internal.concurrent.Threads;
 import java.time.Duration;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.ScheduledFuture;
 import java.util.concurrent.ScheduledThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The thread pool that fetches ID ranges from the store in the background. Its daemon threads end when idle. A task
@@ -12,11 +15,14 @@ import java.util.concurrent.TimeUnit;
  */
 final class FetchExecutor implements AutoCloseable {
     static final int THREADS = 2;
+    private static final String NAME = "coordkit-segment";
     private static final int MAX_SHARED_THREADS = 8;
     private static final Duration IDLE_THREAD = Duration.ofSeconds(10);
 
     private final ScheduledThreadPoolExecutor executor;
+    private final ExecutorService further;
     private final boolean isShared;
+    private int generators;
 
     /** For generators that close together. They have two threads. */
     FetchExecutor() {
@@ -30,16 +36,18 @@ final class FetchExecutor implements AutoCloseable {
 
     private FetchExecutor(boolean isShared) {
         this.isShared = isShared;
-        executor = new ScheduledThreadPoolExecutor(THREADS, Threads.ofOpener().factory("coordkit-segment"));
+        Threads threads = Threads.ofOpener();
+        further = threads.chores(NAME + "-further", Integer.MAX_VALUE);
+        executor = new ScheduledThreadPoolExecutor(THREADS, threads.factory(NAME));
         executor.setKeepAliveTime(IDLE_THREAD.toNanos(), TimeUnit.NANOSECONDS);
         executor.allowCoreThreadTimeOut(true);
         executor.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
     }
 
-    /** Adds threads for further generators, so that the locked rows of a few sequences do not delay the others. */
-    void growFor(int generators) {
-        executor.setCorePoolSize(
-                Math.max(executor.getCorePoolSize(), Math.min(MAX_SHARED_THREADS, THREADS * generators)));
+    /** Adds threads for a further generator, up to a limit. */
+    synchronized void addGenerator() {
+        generators++;
+        executor.setCorePoolSize(Math.min(MAX_SHARED_THREADS, THREADS * generators));
     }
 
     /**
@@ -67,11 +75,33 @@ final class FetchExecutor implements AutoCloseable {
 
     /** Schedules a task. Returns false if this executor is closed. */
     boolean run(Runnable task, long delayNanos) {
+        return schedule(task, delayNanos) != null;
+    }
+
+    /** Schedules a task. Returns null if this executor is closed. */
+    @Nullable
+    ScheduledFuture<?> schedule(Runnable task, long delayNanos) {
         try {
-            var unused = executor.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
-            return true;
+            return executor.schedule(task, delayNanos, TimeUnit.NANOSECONDS);
         } catch (RejectedExecutionException closed) {
-            return false;
+            return null;
+        }
+    }
+
+    /**
+     * Gives a task a thread of its own if it is due and still waits for a shared one. Those may all wait for the locked
+     * rows of other sequences.
+     */
+    void hurry(ScheduledFuture<?> task) {
+        Runnable queued = (Runnable) task;
+        if (isShared
+                && task.getDelay(TimeUnit.NANOSECONDS) <= 0
+                && executor.getQueue().contains(queued)) {
+            further.execute(() -> {
+                if (executor.remove(queued)) {
+                    queued.run();
+                }
+            });
         }
     }
 
@@ -82,5 +112,6 @@ final class FetchExecutor implements AutoCloseable {
     @Override
     public void close() {
         executor.shutdown();
+        further.shutdown();
     }
 }

@@ -12,6 +12,7 @@ import io.coordkit.id.RangeAllocators;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.IdViews;
 import io.coordkit.id.internal.RangeCounter;
+import io.coordkit.id.internal.SharedStores;
 import io.coordkit.internal.assembly.PartProvider;
 import io.coordkit.internal.concurrent.LazyStoreConnection;
 import io.coordkit.internal.logging.LogText;
@@ -52,7 +53,7 @@ public final class SegmentProvider implements IdGeneratorProvider, IdViews.Provi
             Optional<Integer> digits = SegmentSetting.DAILY_DIGITS.find(settings);
             ZoneId zone = SegmentSetting.ZONE.convert(settings, SegmentProvider::zone);
             Settings ofStore = ofStore(settings, digits);
-            SharedStores.Use use = SharedStores.join(ofStore, () -> allocator(ofStore));
+            SharedStores.Use<SharedStore> use = SharedStore.join(ofStore, () -> allocator(ofStore));
             opened.push(use.leave());
             Segments segments = Segments.on(
                     use.store(), options, new NewSequenceLog(tag, settings.context(), observer), use.leave());

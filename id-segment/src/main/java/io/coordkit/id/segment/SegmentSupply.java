@@ -31,6 +31,7 @@ final class SegmentSupply {
     /** The greatest number of segments that are kept in addition to the current one. */
     static final int MAX_AHEAD = 16;
 
+    private static final Duration HURRY_AFTER = Duration.ofMillis(100);
     private static final Logger log = LoggerFactory.getLogger(SegmentSupply.class);
 
     private final ReentrantLock lock = new ReentrantLock();
@@ -187,7 +188,12 @@ final class SegmentSupply {
                     throw unavailable("the allocator returned no range within " + LogText.duration(maxWait));
                 }
                 waited = true;
-                remaining = changed.awaitNanos(remaining);
+                long slice = Math.min(remaining, HURRY_AFTER.toNanos());
+                long unspent = changed.awaitNanos(slice);
+                remaining -= slice - unspent;
+                if (unspent <= 0) {
+                    fetch.hurry();
+                }
             }
             return current;
         } catch (InterruptedException e) {

@@ -12,15 +12,16 @@ import org.jspecify.annotations.Nullable;
  * The threads that renew the leases in one worker store. No other store uses them, so a store that hangs delays only its
  * own leases.
  *
- * <p>Up to three threads serve any number of leases. If the store answers too slowly for them, each slow renewal that
- * succeeds starts a further thread, which ends when no renewal is due. A failed renewal starts none, because more
- * threads do not help while the store is down.
+ * <p>Usually up to three threads serve any number of leases. If renewals are too slow for them, there is up to one thread
+ * for three leases. So each lease gets its turn within its window, even if the rows of all others are locked. Only a store
+ * that keeps succeeding slowly gets more threads. The further ones end when no renewal is due.
  *
  * <p>This is no {@code ScheduledExecutorService}, because that can lose a thread or a task when memory runs out. IDs
  * would then stop for good. Thread-safe.
  */
 final class Heartbeat {
     private static final int LASTING_THREADS = 3;
+    private static final int LEASES_PER_THREAD = 3;
 
     private final Threads threads = Threads.ofOpener();
     private final LongSupplier ticker = System::nanoTime;
@@ -42,6 +43,9 @@ final class Heartbeat {
     private static final class Turn {
         final Lease lease;
         long due;
+
+        /** The duration of the previous renewal; 0 if it failed. */
+        long lastSuccessNanos;
 
         Turn(Lease lease) {
             this.lease = lease;
@@ -111,18 +115,28 @@ final class Heartbeat {
     private void renew(Turn turn) {
         try {
             long began = ticker.getAsLong();
-            if (turn.lease.renew()) {
-                keepUp(ticker.getAsLong() - began, turn.lease.pauseNanos());
-            }
+            boolean isRenewed = turn.lease.renew();
+            long nanos = ticker.getAsLong() - began;
+            keepUp(nanos, isRenewed ? Math.min(nanos, turn.lastSuccessNanos) : 0, turn.lease.pauseNanos());
+            turn.lastSuccessNanos = isRenewed ? nanos : 0;
         } finally {
             schedule(turn);
         }
     }
 
-    /** Starts a thread if a renewal is due, and at this speed the running threads need over a pause for all leases. */
-    private synchronized void keepUp(long renewalNanos, long pauseNanos) {
+    /**
+     * If a renewal is due, starts the threads that would renew all leases within one pause at this speed.
+     *
+     * @param steadyNanos the shorter of a lease's last two renewals if both have succeeded, else 0
+     */
+    private synchronized void keepUp(long nanos, long steadyNanos, long pauseNanos) {
         Turn next = waiting.peek();
-        if (next != null && ticker.getAsLong() - next.due >= 0 && renewalNanos * leases.size() > pauseNanos * running) {
+        if (next == null || ticker.getAsLong() - next.due < 0) {
+            return;
+        }
+        double leasesPerThread =
+                Math.min(Math.max((double) pauseNanos / nanos, LEASES_PER_THREAD), (double) pauseNanos / steadyNanos);
+        while (running < leases.size() / Math.max(1, leasesPerThread)) {
             startThread();
         }
     }

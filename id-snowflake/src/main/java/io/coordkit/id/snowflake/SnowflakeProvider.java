@@ -109,7 +109,7 @@ public final class SnowflakeProvider implements IdGeneratorProvider, IdViews.Pro
                 throw new ConfigurationException(SnowflakeSetting.WORKER.key(settings)
                         + ": set either worker or worker-store, not both. A worker store chooses the number itself");
             }
-            return SnowflakeSetting.WORKER_STORE.open(settings, uri -> SharedWorkerStores.open(uri, settings));
+            return SnowflakeSetting.WORKER_STORE.open(settings, uri -> WorkerStore.join(uri, settings));
         }
         return WorkerStore.of(fixed(settings, layout));
     }

@@ -1,6 +1,11 @@
 package io.coordkit.id.snowflake;
 
+import io.coordkit.config.Settings;
+import io.coordkit.config.internal.SnowflakeSetting;
 import io.coordkit.id.WorkerLeaseSource;
+import io.coordkit.id.WorkerLeases;
+import io.coordkit.id.internal.SharedStores;
+import java.util.Map;
 
 /**
  * A generator's access to its source of worker IDs. Other generators may have the same source and heartbeat.
@@ -12,5 +17,23 @@ record WorkerStore(WorkerLeaseSource source, Heartbeat heartbeat, Runnable relea
     /** For a source that the generator never closes. */
     static WorkerStore of(WorkerLeaseSource source) {
         return new WorkerStore(source, new Heartbeat(), () -> {});
+    }
+
+    /**
+     * Connects to a store, unless another sequence has done so; see {@link SharedStores}. Throws as
+     * {@link WorkerLeases#open}.
+     *
+     * @param settings those of the sequence. The generator has read its own, so the unread ones are for the store
+     */
+    static WorkerStore join(String uri, Settings settings) {
+        Map<String, String> ofStore = settings.unread();
+        ofStore.put(SnowflakeSetting.WORKER_STORE.name(), uri);
+        SharedStores.Use<WorkerStore> use = SharedStores.join(
+                settings,
+                ofStore,
+                WorkerStore.class,
+                () -> of(WorkerLeases.open(uri, settings)),
+                store -> store.source.close());
+        return new WorkerStore(use.store().source, use.store().heartbeat, use.leave());
     }
 }

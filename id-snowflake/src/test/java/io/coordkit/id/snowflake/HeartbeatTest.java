@@ -71,12 +71,31 @@ class HeartbeatTest {
     }
 
     @Test
-    void aStoreThatIsDown_takesThreeThreads() {
+    void aStoreThatHangs_takesOneThreadForThreeLeases() {
         lease(() -> slowly(false));
 
         awaitRenewals(2);
 
-        assertThat(threads).hasSizeLessThanOrEqualTo(3);
+        assertThat(liveThreads()).isBetween(4L, 7L);
+    }
+
+    @Test
+    void oneSlowSuccessOfEachLease_takesNoMoreThreads() {
+        AtomicInteger calls = new AtomicInteger();
+        AtomicInteger atOnce = new AtomicInteger();
+        AtomicInteger most = new AtomicInteger();
+        lease(() -> {
+            if (calls.incrementAndGet() <= LEASES) {
+                most.accumulateAndGet(atOnce.incrementAndGet(), Math::max);
+                slowly(true);
+                atOnce.decrementAndGet();
+            }
+            return true;
+        });
+
+        awaitRenewals(2);
+
+        assertThat(most).hasValueLessThanOrEqualTo(7);
     }
 
     @Test

@@ -1,19 +1,28 @@
 package io.coordkit.product.roundtrips;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.Coordkit;
+import io.coordkit.CoordkitSetup;
+import io.coordkit.id.IdUnavailableException;
+import io.coordkit.observe.CoordEvent;
 import io.coordkit.product.fixtures.Database;
 import io.coordkit.product.fixtures.LoggedLines;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TestSize;
 import io.coordkit.testkit.server.CoordkitServers;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.testkit.server.TcpProxy;
 import java.io.IOException;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import javax.sql.DataSource;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Test;
 
@@ -66,6 +75,47 @@ class ManySequencesTest {
                 .filter(text ->
                         text.matches(".*(id_generator|information_schema|SHOW |lock_wait_timeout|version\\(\\)).*"))
                 .toList();
+    }
+
+    @Test
+    void aNewSequence_createsADroppedTable_butARunningOneDoesNot() throws SQLException {
+        DataSource database = Database.H2.create();
+        try (Coordkit kit = Coordkit.on(database)
+                .set("coordkit.ids.order.patience", "300ms")
+                .open()) {
+            kit.ids("order").next();
+            Database.execute(database, "DROP TABLE id_generator");
+
+            assertThatThrownBy(() -> kit.ids("order").fill(new long[2_000])).isInstanceOf(IdUnavailableException.class);
+            assertThat(kit.ids("invoice").next()).isOne();
+        }
+    }
+
+    @Test
+    void sequencesWhoseCallsHang_delayNoOther() {
+        CompletableFuture<Boolean> unlocked = new CompletableFuture<>();
+        AtomicInteger hanging = new AtomicInteger();
+        CoordkitSetup setup = Coordkit.on(Database.H2.create()).observer(event -> {
+            // The thread that has fetched a segment calls the observer.
+            if (event instanceof CoordEvent.IdRangeAllocated range
+                    && !range.tag().equals("free")) {
+                hanging.incrementAndGet();
+                unlocked.join();
+            }
+        });
+        IntStream.range(0, 12).forEach(i -> setup.set("coordkit.ids.locked" + i + ".patience", "1ms"));
+        try (Coordkit kit = setup.open()) {
+            try {
+                IntStream.range(0, 12)
+                        .forEach(i -> assertThatThrownBy(kit.ids("locked" + i)::next)
+                                .isInstanceOf(IdUnavailableException.class));
+                Patiently.await("all shared threads", PROMISED, () -> hanging.get() >= 8);
+
+                assertThat(kit.ids("free").next()).isOne();
+            } finally {
+                unlocked.complete(true);
+            }
+        }
     }
 
     @Test

@@ -159,12 +159,16 @@ final class CounterTable implements RangeTable {
         largest = TableCatalog.largest(session, table, "max_id"); // it may have been altered
         IdRange smallest = numbering.next(tag, row, 0);
         if (numbering.maxIdAfter(row, smallest) > largest) {
-            throw IdUnavailableException.lasting(
-                    tag,
-                    "its ids are used up: max_id is " + row.maxId() + ", and the column max_id of table " + name
-                            + " cannot hold numbers above " + largest + ". " + remedy(session));
+            throw tooLarge(session, tag, "its ids are used up: max_id is " + row.maxId());
         }
         return numbering.maxIdAfter(row, range) <= largest ? range : smallest;
+    }
+
+    private IdUnavailableException tooLarge(SqlSession session, String tag, String problem) {
+        return IdUnavailableException.lasting(
+                tag,
+                problem + ", and the column max_id of table " + name + " cannot hold numbers above " + largest + ". "
+                        + remedy(session));
     }
 
     @Override
@@ -217,6 +221,12 @@ final class CounterTable implements RangeTable {
     private boolean insert(SqlSession session, String tag, long last) throws SQLException {
         Row fresh = numbering.fresh();
         long maxId = fresh.maxId() + numbering.skipping(last);
+        if (maxId > largest) {
+            largest = TableCatalog.largest(session, table, "max_id"); // it may have been altered
+        }
+        if (maxId > largest) {
+            throw tooLarge(session, tag, "it must start above " + last);
+        }
         try {
             session.waitingAtMost(LOCK_WAIT, () -> session.update(insert, tag, maxId, fresh.step()));
             return true;

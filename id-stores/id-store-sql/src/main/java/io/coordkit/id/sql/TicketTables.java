@@ -165,15 +165,24 @@ final class TicketTables implements RangeTable {
         return sql.one(found -> found.getLong(1), "SELECT MAX(ticket) FROM " + table);
     }
 
-    /** An account that may only insert into the tag's table can still draw tickets. */
-    private boolean mayBeInUse(SqlSession session, Tag row) throws SQLException {
+    /**
+     * Whether the tag's counter is new, and can be given a starting value. An insert does not raise the sequence of an empty
+     * table that an administrator has created. An account that may only insert into the table can still draw tickets.
+     */
+    private boolean isNew(SqlSession session, Tag row) throws SQLException {
         try {
-            return newest(session, tables, row) > 0;
+            QualifiedTable table =
+                    tables.existing(session, row.table(), List.of(TICKET)).orElse(null);
+            return table == null
+                    || (newest(session, table) == 0
+                            && session.dialect()
+                                    .sequence(session, table, TICKET)
+                                    .isEmpty());
         } catch (SQLException e) {
             if (SqlFailureKind.of(e) != SqlFailureKind.NO_RIGHT) {
                 throw e;
             }
-            return true;
+            return false;
         }
     }
 
@@ -188,14 +197,14 @@ final class TicketTables implements RangeTable {
         }
         Tag found = row.orElseThrow(() -> new IdUnavailableException(
                 tag, "its row in the table id_ticket_tag was deleted during the call. Restore the row", null));
-        long last = mayBeInUse(session, found) ? 0 : Math.max(startAbove, others.startOfNew(session, tag));
+        long last = isNew(session, found) ? Math.max(startAbove, others.startOfNew(session, tag)) : 0;
         long skipped = -Math.floorDiv(-last, found.step);
         // Needed even if the row existed: the client that inserted it may have died before creating the table.
         try {
             String definition = session.dialect().numberedRows(TICKET, skipped + 1);
             QualifiedTable table = tables.create(session, found.table(), definition);
             if (skipped > 0) {
-                // An administrator may have created the table. This row raises its counter, or makes the check fail.
+                // An administrator may have created the table. This row raises its counter.
                 insertIfNew(session, "INSERT INTO " + table + " (ticket) VALUES (?)", skipped);
             }
             SequenceChecks.require(session, tag, table, TICKET, HARM);
