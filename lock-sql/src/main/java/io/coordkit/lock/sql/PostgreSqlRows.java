@@ -67,7 +67,9 @@ final class PostgreSqlRows extends LockRows {
     private static final String FREE = "UPDATE {table} SET holder = '', expires_at = 0, notified = waiters[1],"
             + " waiters = array_remove(waiters, waiters[1]),"
             + " reserved_until = CASE WHEN waiters = '{}' THEN 0 ELSE {now} + " + RESERVED + " END";
-    private static final String TICKETS = "concat_ws(' ', notified, waiters[1], waiters[2], waiters[3])";
+    /** The notified waiter, and the next ones of about three clients. Each has up to 8 that wait with a lease. */
+    private static final String TICKETS = "array_to_string(notified || waiters[1:24], ' ')";
+
     private static final String NEXT = " RETURNING " + TICKETS;
     /** Also passes on a notification, if the notified waiter leaves without having taken the lock. */
     private static final String RELEASE =

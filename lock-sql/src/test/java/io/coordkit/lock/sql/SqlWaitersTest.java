@@ -242,7 +242,7 @@ class SqlWaitersTest {
     }
 
     @Test
-    void aDeadWaiterThatIsNotified_delaysTheNextOneOnlyForAShortTime(PostgreSqlServer server) throws Exception {
+    void eightDeadWaiters_delayTheNextOneOnlyForAShortTime(PostgreSqlServer server) throws Exception {
         TestDatabase database = new TestDatabase(server.createDatabase("dead"));
         Duration shortTime = SqlWakeups.POLL_WITH_NOTIFICATIONS.minusSeconds(1);
         String name = "a";
@@ -251,8 +251,9 @@ class SqlWaitersTest {
                         database.open(), LockOptions.DEFAULTS.withTtl(TTL), LockRuntime.standard(CoordObserver.NONE))) {
             Candidacy holder = backend.stand(name, TTL, () -> {});
             assertThat(answer(holder.request())).isInstanceOf(Answer.Granted.class);
-            Candidacy dead = backend.stand(name, TTL, () -> {});
-            assertThat(answer(dead.request())).isInstanceOf(Answer.Pending.class);
+            for (int dead = 0; dead < 8; dead++) {
+                assertThat(answer(backend.stand(name, TTL, () -> {}).request())).isInstanceOf(Answer.Pending.class);
+            }
             CompletableFuture<Hold> next = client.mutex(name).acquireAsync(MAX_WAIT);
             Thread.sleep(Duration.ofMillis(500).toMillis());
             long releasedAt = System.nanoTime();
