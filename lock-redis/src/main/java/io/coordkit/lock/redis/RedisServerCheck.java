@@ -7,11 +7,13 @@ import static io.coordkit.redis.internal.ScriptCommand.HGET;
 import static io.coordkit.redis.internal.ScriptCommand.HMGET;
 import static io.coordkit.redis.internal.ScriptCommand.HSET;
 import static io.coordkit.redis.internal.ScriptCommand.PEXPIRE;
+import static io.coordkit.redis.internal.ScriptCommand.PEXPIREAT;
 import static io.coordkit.redis.internal.ScriptCommand.PTTL;
 import static io.coordkit.redis.internal.ScriptCommand.SET;
 import static io.coordkit.redis.internal.ScriptCommand.TIME;
 import static io.coordkit.redis.internal.ScriptCommand.ZADD;
 import static io.coordkit.redis.internal.ScriptCommand.ZCOUNT;
+import static io.coordkit.redis.internal.ScriptCommand.ZPOPMIN;
 import static io.coordkit.redis.internal.ScriptCommand.ZRANGE;
 import static io.coordkit.redis.internal.ScriptCommand.ZRANGEBYSCORE;
 import static io.coordkit.redis.internal.ScriptCommand.ZREM;
@@ -43,7 +45,20 @@ final class RedisServerCheck {
     private static final CommandCheck COMMANDS = new CommandCheck(
             "locks",
             List.of(TIME, GET, SET, DEL, ZCOUNT),
-            List.of(PTTL, PEXPIRE, ZADD, ZREM, ZSCORE, ZRANGE, ZRANGEBYSCORE, HGET, HMGET, HSET, HDEL));
+            List.of(
+                    PTTL,
+                    PEXPIRE,
+                    PEXPIREAT,
+                    ZADD,
+                    ZREM,
+                    ZPOPMIN,
+                    ZSCORE,
+                    ZRANGE,
+                    ZRANGEBYSCORE,
+                    HGET,
+                    HMGET,
+                    HSET,
+                    HDEL));
 
     /** Each server of a cluster has its own users. This number of keys reaches all primaries of a small cluster. */
     private static final int KEYS_IN_CLUSTER = 16;

@@ -4,8 +4,6 @@
 -- ARGV  1 prefix of the clients' channels, 2 how many waiters may be skipped because they are dead, then for each
 --       candidate: its id, '1' if it may be in the queue, and '1' if it knew that it had the lock
 -- Returns for each candidate 1 if it held the lock, else 0. An error text follows if this user may not publish
-local time = redis.call('TIME')
-local now = time[1] * 1000 + math.floor(time[2] / 1000)
 local refusal
 
 -- Gives the lock to the oldest waiter if 'gives' is true. The waiter gets it until its entry in the queue would have
@@ -16,24 +14,25 @@ local refusal
 local function pass_on(lock, queue, arrivals, gives)
   local turn = 1
   while turn <= tonumber(ARGV[2]) and redis.call('ZCOUNT', queue, '-inf', '+inf') > 0 do
-    local waiter, expiry = first_waiter(queue, arrivals, time)
-    -- A grant is published only if the waiter listens on this server. After a failover, it may still listen on another
-    -- one. PUBLISH would not count it, but it would receive the grant of a lock that it was never given.
-    if gives and expiry >= now then
-      gives = (redis.pcall('PUBSUB', 'NUMSUB', ARGV[1] .. string.match(waiter, '^[^:]+'))[2] or 0) > 0
-    end
+    local time = redis.call('TIME')
+    local now = time[1] * 1000 + math.floor(time[2] / 1000)
+    -- A Redis without free memory refuses SET and ZADD only as the first write of a script. So this one comes first.
+    local waiter, expiry, put_back = take_first(queue, arrivals, time)
     local value, listeners = false, 0
     if expiry >= now then
+      local channel = ARGV[1] .. string.match(waiter, '^[^:]+')
+      -- A grant is published only if the waiter listens on this server. After a failover, it may still listen on another
+      -- one. PUBLISH would not count it, but it would receive the grant of a lock that it was never given.
+      gives = gives and (redis.pcall('PUBSUB', 'NUMSUB', channel)[2] or 0) > 0
       value = gives and turn == 1 and waiter .. ' ' .. next_grant(time, KEYS[#KEYS])
-      -- The message is sent when the script has ended.
-      listeners = redis.pcall('PUBLISH', ARGV[1] .. string.match(waiter, '^[^:]+'), value or waiter)
+      listeners = redis.pcall('PUBLISH', channel, value or waiter) -- sent when the script has ended
       turn = turn + 1
     end
     if type(listeners) ~= 'number' then -- the waiter keeps its position, and finds the free lock when it asks again
       refusal = listeners.err
+      put_back()
       return false
     end
-    leave(queue, arrivals, waiter)
     if listeners > 0 then
       if value then
         redis.call('SET', lock, value, 'PX', string.format('%.0f', math.max(1, expiry - now)))

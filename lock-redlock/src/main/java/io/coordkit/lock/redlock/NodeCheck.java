@@ -6,11 +6,13 @@ import static io.coordkit.redis.internal.ScriptCommand.HDEL;
 import static io.coordkit.redis.internal.ScriptCommand.HMGET;
 import static io.coordkit.redis.internal.ScriptCommand.HSET;
 import static io.coordkit.redis.internal.ScriptCommand.PEXPIRE;
+import static io.coordkit.redis.internal.ScriptCommand.PEXPIREAT;
 import static io.coordkit.redis.internal.ScriptCommand.PTTL;
 import static io.coordkit.redis.internal.ScriptCommand.SET;
 import static io.coordkit.redis.internal.ScriptCommand.TIME;
 import static io.coordkit.redis.internal.ScriptCommand.ZADD;
 import static io.coordkit.redis.internal.ScriptCommand.ZCOUNT;
+import static io.coordkit.redis.internal.ScriptCommand.ZPOPMIN;
 import static io.coordkit.redis.internal.ScriptCommand.ZRANGE;
 import static io.coordkit.redis.internal.ScriptCommand.ZREM;
 import static io.coordkit.redis.internal.ScriptCommand.ZSCORE;
@@ -43,7 +45,7 @@ final class NodeCheck {
     private static final CommandCheck COMMANDS = new CommandCheck(
             "locks",
             List.of(TIME, HMGET, GET, SET, DEL, ZREM),
-            List.of(PTTL, PEXPIRE, ZADD, ZSCORE, ZCOUNT, ZRANGE, HSET, HDEL));
+            List.of(PTTL, PEXPIRE, PEXPIREAT, ZADD, ZPOPMIN, ZSCORE, ZCOUNT, ZRANGE, HSET, HDEL));
 
     private final RedisScript inspect;
     private final List<String> rules;

@@ -6,8 +6,7 @@
 -- ARGV  1 candidate, 2 prefix of the clients' channels, 3 how many waiters may be skipped because they are dead
 -- Returns {1} if the node had voted for the candidate, else {0}. An error text follows if this user may not publish
 local released = 0
-local queued = redis.call('ZREM', KEYS[2], ARGV[1])
-redis.call('ZREM', KEYS[3], ARGV[1])
+local queued = leave(KEYS[2], KEYS[3], ARGV[1])
 local held = redis.call('GET', KEYS[1])
 local from = held and string.sub(held, 1, 1) == '!' and 2 or 1 -- a vote that was released by force begins with '!'
 if held and string.sub(held, from, string.len(ARGV[1]) + from) == ARGV[1] .. ' ' then
@@ -15,25 +14,25 @@ if held and string.sub(held, from, string.len(ARGV[1]) + from) == ARGV[1] .. ' '
   held = false
   released = 1
 end
-if held or (queued == 1 and released == 0) then
+if held or (queued and released == 0) then
   return {released}
 end
 
 -- A waiter is dead and is skipped if its entry in the queue has expired, or if its channel has no listener.
-local time = redis.call('TIME')
-local now = time[1] * 1000 + math.floor(time[2] / 1000)
 local skipped = 0
 while skipped < tonumber(ARGV[3]) and redis.call('ZCOUNT', KEYS[2], '-inf', '+inf') > 0 do
-  local waiter, expiry = first_waiter(KEYS[2], KEYS[3], time)
+  local time = redis.call('TIME')
+  local now = time[1] * 1000 + math.floor(time[2] / 1000)
+  local waiter, expiry, put_back = take_first(KEYS[2], KEYS[3], time)
   local listeners = 0
   if expiry >= now then
     listeners = redis.pcall('PUBLISH', ARGV[2] .. string.match(waiter, '^[^:]+'), waiter)
     skipped = skipped + 1
   end
   if type(listeners) ~= 'number' then -- the waiter keeps its position, and finds the free lock when it asks again
+    put_back()
     return {released, listeners.err}
   end
-  leave(KEYS[2], KEYS[3], waiter)
   if listeners > 0 then
     break
   end

@@ -62,7 +62,8 @@ class RestrictedRedisTest {
     @Test
     void commandsOfAllScripts_areListedAndCanBeTried() throws IOException {
         List<String> used = new ArrayList<>();
-        for (String module : List.of("lock-redis", "lock-redlock", "id-stores/id-store-redis", "tools/coordctl")) {
+        for (String module : List.of(
+                "clients/redis-client", "lock-redis", "lock-redlock", "id-stores/id-store-redis", "tools/coordctl")) {
             try (Stream<Path> files = Files.walk(Path.of("..", module, "src/main/resources"))) {
                 for (Path script :
                         files.filter(file -> file.toString().endsWith(".lua")).toList()) {

@@ -17,9 +17,11 @@ public enum ScriptCommand {
     SET(true, "KEY value XX"),
     DEL(true, "KEY"),
     PEXPIRE(true, "KEY 1"),
+    PEXPIREAT(true, "KEY 1"),
     HDEL(true, "KEY field"),
     ZADD(true, "KEY XX 0 member"),
     ZREM(true, "KEY member"),
+    ZPOPMIN(true, "KEY"),
 
     // Each valid call of these would write. Redis checks the right first, and then rejects the last argument.
     HSET(true, "KEY field value field-without-value"),

@@ -29,18 +29,16 @@ local function adopt(queue, arrivals, time)
   return earliest
 end
 
--- Whether an older release has changed 'queue'. It may have removed as many waiters as it has added.
-local function differ(queue, arrivals)
-  local count = redis.call('ZCOUNT', queue, '-inf', '+inf')
-  return count ~= redis.call('ZCOUNT', arrivals, '-inf', '+inf')
-      or count > 0 and not redis.call('ZSCORE', arrivals, redis.call('ZRANGE', queue, 0, 0)[1])
-end
-
 -- Adds a waiter, or keeps it, for 'stay' ms. 'may_wait' is false if it is certainly new. Returns the ms until it counts as
 -- dead, and whether it is outrun: older releases serve waiters by expiry, and a new one of theirs expires much earlier.
 local function enqueue(queue, arrivals, waiter, stay, may_wait, time)
   local now = time[1] * 1000 + math.floor(time[2] / 1000)
-  local older = differ(queue, arrivals) and adopt(queue, arrivals, time)
+  local soon = string.format('%.0f', now + stay / 2)
+  -- An older release may have removed as many waiters as it has added. That matters only if one of them expires soon.
+  local differ = redis.call('ZCOUNT', queue, '-inf', '+inf') ~= redis.call('ZCOUNT', arrivals, '-inf', '+inf')
+      or redis.call('ZCOUNT', queue, '-inf', soon) > 0
+          and not redis.call('ZSCORE', arrivals, redis.call('ZRANGE', queue, 0, 0)[1])
+  local older = differ and adopt(queue, arrivals, time)
   local expiry = may_wait and redis.call('ZSCORE', queue, waiter)
   if not expiry or expiry - now < stay / 2 or expiry - now > stay then
     expiry = now + stay
@@ -48,30 +46,40 @@ local function enqueue(queue, arrivals, waiter, stay, may_wait, time)
     redis.call('ZADD', arrivals, 'NX', string.format('%.0f', time[1] * 1000000 + time[2]), waiter)
   end
   -- Never shortened, because another waiter's TTL may be longer. Set to twice the TTL, so that few requests extend them.
-  for _, key in ipairs({queue, arrivals}) do
-    if redis.call('PTTL', key) < stay then
-      redis.call('PEXPIRE', key, 2 * stay)
-    end
+  if redis.call('PTTL', queue) < stay then
+    redis.call('PEXPIRE', queue, 2 * stay)
+    redis.call('PEXPIRE', arrivals, 2 * stay)
   end
   return expiry - now, older and older - now < stay / 2
 end
 
+-- Returns whether the waiter was in the queue.
 local function leave(queue, arrivals, waiter)
-  redis.call('ZREM', queue, waiter)
-  redis.call('ZREM', arrivals, waiter)
+  local waited = redis.call('ZREM', queue, waiter) == 1
+  if waited then
+    redis.call('ZREM', arrivals, waiter)
+  end
+  return waited
 end
 
--- Returns the waiter that has arrived first, and its expiry. The queue must not be empty.
-local function first_waiter(queue, arrivals, time)
-  -- A Redis without free memory refuses SET and ZADD only as the first write of a script. This one is harmless.
-  redis.call('ZREM', queue, '')
-  local waiter = redis.call('ZRANGE', arrivals, 0, 0)[1]
-  local expiry = waiter and redis.call('ZSCORE', queue, waiter)
-  if expiry then
-    return waiter, tonumber(expiry)
+-- Removes the waiter that has arrived first from a queue that is not empty. Returns it, its expiry, and a function that
+-- puts it back.
+local function take_first(queue, arrivals, time)
+  local head = redis.call('ZPOPMIN', arrivals)
+  local expiry = head[1] and (queue == arrivals and head[2] or redis.call('ZSCORE', queue, head[1]))
+  if not expiry then
+    adopt(queue, arrivals, time)
+    head = redis.call('ZPOPMIN', arrivals)
+    expiry = redis.call('ZSCORE', queue, head[1])
   end
-  adopt(queue, arrivals, time)
-  waiter = redis.call('ZRANGE', arrivals, 0, 0)[1]
-  return waiter, tonumber(redis.call('ZSCORE', queue, waiter))
+  redis.call('ZREM', queue, head[1])
+  return head[1], tonumber(expiry), function()
+    for key, score in pairs({[queue] = expiry, [arrivals] = head[2]}) do
+      redis.call('ZADD', key, score, head[1])
+      if redis.call('PTTL', key) < 0 then
+        redis.call('PEXPIREAT', key, expiry)
+      end
+    end
+  end
 end
 
