@@ -125,6 +125,11 @@ final class RedisMutexRequest extends RedisRequest {
     }
 
     @Override
+    boolean isBehindOwn(List<Object> reply) {
+        return reply.size() > 2 && number(reply, 4) == 0;
+    }
+
+    @Override
     Duration stay() {
         return staysShortly ? SHORT_STAY : ttl();
     }

@@ -83,7 +83,8 @@ abstract class RedisRequest implements Candidacy {
     }
 
     /**
-     * Sends the request. A grant that the replicas do not acknowledge is released, and the call fails.
+     * Sends the request. A grant that the replicas do not acknowledge is released, and the call fails. So do the
+     * calls of this client that wait behind such a grant, because no caller holds the lock.
      *
      * <p>A release names only the id, and a copy of it can arrive late. So the request continues under a new id, as
      * soon as Redis has answered the release.
@@ -99,8 +100,12 @@ abstract class RedisRequest implements Candidacy {
         backend.wakeups().add(this); // before the call, because the wake-up may arrive before the answer
         return send.get().thenCompose(result -> {
             Optional<String> unacknowledged = result.unacknowledged();
+            boolean grantsFail = backend.acks().grantsFail(unacknowledged.isEmpty(), isGrant(result.reply()));
             if (unacknowledged.isEmpty() || !isGrant(result.reply())) {
-                return CompletableFuture.completedFuture(convert.apply(result.reply()));
+                Answer answer = convert.apply(result.reply());
+                return grantsFail && isBehindOwn(result.reply())
+                        ? CompletableFuture.failedStage(ReplicaAcks.failure(unacknowledged.orElseThrow()))
+                        : CompletableFuture.completedFuture(answer);
             }
             grant = 0;
             mustRelease = true;
@@ -108,6 +113,11 @@ abstract class RedisRequest implements Candidacy {
                 throw ReplicaAcks.failure(unacknowledged.get());
             });
         });
+    }
+
+    /** Whether the reply says that another request of this client has the lock. */
+    boolean isBehindOwn(List<Object> reply) {
+        return false;
     }
 
     private CompletionStage<Void> releaseAndRename() {

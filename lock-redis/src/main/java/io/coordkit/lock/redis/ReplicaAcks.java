@@ -24,6 +24,7 @@ final class ReplicaAcks {
 
     private final RedisConnection redis;
     private final @Nullable AcknowledgedCalls calls;
+    private volatile boolean grantsFail;
 
     /** @param replicas how many replicas must acknowledge: 0 for none, or {@link AcknowledgedCalls#CONNECTED} */
     ReplicaAcks(RedisConnection redis, int replicas) {
@@ -46,6 +47,15 @@ final class ReplicaAcks {
         return calls == null
                 ? script.run(redis, keys, arguments).thenApply(reply -> new Result(reply, Optional.empty()))
                 : calls.run(script, keys, arguments);
+    }
+
+    /** Notes the answer to a request. Returns whether the replicas have missed a grant, and acknowledged no request since. */
+    boolean grantsFail(boolean isAcknowledged, boolean isGrant) {
+        boolean fail = !isAcknowledged && (isGrant || grantsFail);
+        if (fail != grantsFail) {
+            grantsFail = fail;
+        }
+        return fail;
     }
 
     /** Returns the failure for a grant, lease or renewal that the primary has, but too few replicas. */

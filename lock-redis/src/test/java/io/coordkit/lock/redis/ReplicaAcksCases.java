@@ -31,6 +31,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -96,6 +97,20 @@ abstract class ReplicaAcksCases {
         assertThat(Patiently.tryAcquire(bySettings(Map.of()).mutex("a"), MAX_WAIT))
                 .as("by default, the replica does not matter")
                 .isPresent();
+    }
+
+    @Test
+    void leasedWaitersBehindAnUnacknowledgedGrant_learnOfTheOutage() {
+        Mutex mutex = bySettings(Map.of("replica-acks", "1")).mutex("a").withLease(MAX_WAIT);
+        replica.pause();
+
+        var waiters = Stream.generate(() -> mutex.acquireAsync(Duration.ofSeconds(2)))
+                .limit(4)
+                .toList();
+
+        assertThat(waiters)
+                .allSatisfy(
+                        waiter -> assertThatThrownBy(waiter::join).hasCauseInstanceOf(LockUnreachableException.class));
     }
 
     @Test
