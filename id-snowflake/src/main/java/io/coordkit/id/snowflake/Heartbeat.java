@@ -1,9 +1,12 @@
 package io.coordkit.id.snowflake;
 
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.coordkit.internal.concurrent.Threads;
+import java.time.Duration;
 import java.util.HashSet;
 import java.util.PriorityQueue;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -115,12 +118,25 @@ final class Heartbeat {
     private void renew(Turn turn) {
         try {
             long began = ticker.getAsLong();
-            boolean isRenewed = turn.lease.renew();
+            boolean isRenewed = renewWatched(turn.lease);
             long nanos = ticker.getAsLong() - began;
             keepUp(nanos, isRenewed ? Math.min(nanos, turn.lastSuccessNanos) : 0, turn.lease.pauseNanos());
             turn.lastSuccessNanos = isRenewed ? nanos : 0;
         } finally {
             schedule(turn);
+        }
+    }
+
+    /** All threads may hang for most of a window, as on the old connections after a failover. So a timer adds threads. */
+    private boolean renewWatched(Lease lease) {
+        long pause = lease.pauseNanos();
+        CompletableFuture<Boolean> isLate = new CompletableFuture<>();
+        var unused =
+                SharedTimer.completeAfter(Duration.ofNanos(pause), true, isLate).thenRun(() -> keepUp(pause, 0, pause));
+        try {
+            return lease.renew();
+        } finally {
+            isLate.cancel(false);
         }
     }
 

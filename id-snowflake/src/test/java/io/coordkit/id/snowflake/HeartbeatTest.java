@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -77,6 +78,18 @@ class HeartbeatTest {
         awaitRenewals(2);
 
         assertThat(liveThreads()).isBetween(4L, 7L);
+    }
+
+    @Test
+    void threeRenewalsThatNeverEnd_delayNoOther() {
+        CompletableFuture<Boolean> answers = new CompletableFuture<>();
+        AtomicInteger calls = new AtomicInteger();
+        lease(() -> calls.incrementAndGet() > 3 || answers.join());
+        try {
+            awaitRenewals(1);
+        } finally {
+            answers.complete(true);
+        }
     }
 
     @Test
