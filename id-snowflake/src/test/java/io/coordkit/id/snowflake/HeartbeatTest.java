@@ -49,7 +49,9 @@ class HeartbeatTest {
         for (int i = 0; i < LEASES; i++) {
             leases.add(new Counted(store));
         }
-        leases.forEach(heartbeat::add);
+        synchronized (heartbeat) { // so that each lease has its first turn before any has a second one
+            leases.forEach(heartbeat::add);
+        }
     }
 
     private static boolean slowly(boolean answer) {
