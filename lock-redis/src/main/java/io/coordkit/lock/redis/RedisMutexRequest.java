@@ -125,8 +125,8 @@ final class RedisMutexRequest extends RedisRequest {
     }
 
     @Override
-    boolean isBehindOwn(List<Object> reply) {
-        return reply.size() > 2 && number(reply, 4) == 0;
+    long grantOfOwnHolder(List<Object> reply) {
+        return reply.size() > 2 && number(reply, 4) == 0 ? number(reply, 2) : 0;
     }
 
     @Override

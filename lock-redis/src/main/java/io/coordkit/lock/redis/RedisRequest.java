@@ -100,13 +100,17 @@ abstract class RedisRequest implements Candidacy {
         backend.wakeups().add(this); // before the call, because the wake-up may arrive before the answer
         return send.get().thenCompose(result -> {
             Optional<String> unacknowledged = result.unacknowledged();
-            boolean grantsFail = backend.acks().grantsFail(unacknowledged.isEmpty(), isGrant(result.reply()));
-            if (unacknowledged.isEmpty() || !isGrant(result.reply())) {
+            if (unacknowledged.isEmpty()) {
+                backend.acks().acknowledged();
+                return CompletableFuture.completedFuture(convert.apply(result.reply()));
+            }
+            if (!isGrant(result.reply())) {
                 Answer answer = convert.apply(result.reply());
-                return grantsFail && isBehindOwn(result.reply())
-                        ? CompletableFuture.failedStage(ReplicaAcks.failure(unacknowledged.orElseThrow()))
+                return backend.acks().isRefused(grantOfOwnHolder(result.reply()))
+                        ? CompletableFuture.failedStage(ReplicaAcks.failure(unacknowledged.get()))
                         : CompletableFuture.completedFuture(answer);
             }
+            backend.acks().refused(Long.parseLong(String.valueOf(result.reply().get(1))));
             grant = 0;
             mustRelease = true;
             return releaseAndRename().handle((released, failure) -> {
@@ -115,9 +119,9 @@ abstract class RedisRequest implements Candidacy {
         });
     }
 
-    /** Whether the reply says that another request of this client has the lock. */
-    boolean isBehindOwn(List<Object> reply) {
-        return false;
+    /** Returns the holder's grant if the reply says that another request of this client has the lock, else 0. */
+    long grantOfOwnHolder(List<Object> reply) {
+        return 0;
     }
 
     private CompletionStage<Void> releaseAndRename() {

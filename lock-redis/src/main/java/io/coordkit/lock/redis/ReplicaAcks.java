@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -24,7 +25,9 @@ final class ReplicaAcks {
 
     private final RedisConnection redis;
     private final @Nullable AcknowledgedCalls calls;
-    private volatile boolean grantsFail;
+
+    /** The lowest grant that the replicas have missed since they last acknowledged a request. */
+    private final AtomicLong firstRefused = new AtomicLong(Long.MAX_VALUE);
 
     /** @param replicas how many replicas must acknowledge: 0 for none, or {@link AcknowledgedCalls#CONNECTED} */
     ReplicaAcks(RedisConnection redis, int replicas) {
@@ -49,13 +52,19 @@ final class ReplicaAcks {
                 : calls.run(script, keys, arguments);
     }
 
-    /** Notes the answer to a request. Returns whether the replicas have missed a grant, and acknowledged no request since. */
-    boolean grantsFail(boolean isAcknowledged, boolean isGrant) {
-        boolean fail = !isAcknowledged && (isGrant || grantsFail);
-        if (fail != grantsFail) {
-            grantsFail = fail;
+    void acknowledged() {
+        if (areRequired()) {
+            firstRefused.set(Long.MAX_VALUE);
         }
-        return fail;
+    }
+
+    void refused(long grant) {
+        firstRefused.accumulateAndGet(grant, Math::min);
+    }
+
+    /** Whether a grant to this client dates from the present lack of replicas, so that no caller has got it. */
+    boolean isRefused(long grant) {
+        return grant >= firstRefused.get();
     }
 
     /** Returns the failure for a grant, lease or renewal that the primary has, but too few replicas. */

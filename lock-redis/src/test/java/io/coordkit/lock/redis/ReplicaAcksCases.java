@@ -100,8 +100,11 @@ abstract class ReplicaAcksCases {
     }
 
     @Test
-    void leasedWaitersBehindAnUnacknowledgedGrant_learnOfTheOutage() {
-        Mutex mutex = bySettings(Map.of("replica-acks", "1")).mutex("a").withLease(MAX_WAIT);
+    void leasedWaitersBehindAnUnacknowledgedGrant_learnOfTheOutage_butOneBehindAHolderDoesNot() throws Exception {
+        LockClient client = bySettings(Map.of("replica-acks", "1"));
+        Mutex mutex = client.mutex("a").withLease(MAX_WAIT);
+        Mutex held = client.mutex("held").withLease(MAX_WAIT);
+        held.acquire(MAX_WAIT);
         replica.pause();
 
         var waiters = Stream.generate(() -> mutex.acquireAsync(Duration.ofSeconds(2)))
@@ -111,6 +114,7 @@ abstract class ReplicaAcksCases {
         assertThat(waiters)
                 .allSatisfy(
                         waiter -> assertThatThrownBy(waiter::join).hasCauseInstanceOf(LockUnreachableException.class));
+        assertThat(held.tryAcquire(Duration.ofSeconds(2))).isEmpty();
     }
 
     @Test

@@ -23,9 +23,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Allocates ranges of ids from a table in a PostgreSQL, MySQL, MariaDB or H2 database. Any number of processes can
@@ -76,17 +74,9 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
 
     private final SqlExecutor database;
     private final RangeTable table;
-    private final @Nullable Runnable createTable;
-    private final Set<String> served = ConcurrentHashMap.newKeySet();
     private volatile boolean closed;
 
     SqlRangeAllocator(SqlExecutor database, RangeTable table) {
-        this(database, table, null);
-    }
-
-    /** @param createTable runs if a tag's first call finds no table. Tests drop it, and then use a new sequence */
-    private SqlRangeAllocator(SqlExecutor database, RangeTable table, @Nullable Runnable createTable) {
-        this.createTable = createTable;
         this.database = database;
         this.table = table;
     }
@@ -137,9 +127,7 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
         };
         SqlClient client = client(database, options.table());
         RangeTable table = database.start(client, start);
-        SqlExecutor executor = database.executor(client, table.table());
-        boolean belongsToKit = !database.context().part().isEmpty();
-        return new SqlRangeAllocator(executor, table, belongsToKit ? () -> database.start(client, start) : null);
+        return new SqlRangeAllocator(database.executor(client, table.table()), table);
     }
 
     static SqlClient client(IdDatabase database, SqlRangeTable kind) {
@@ -169,18 +157,11 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
             throw new IdUnavailableException(Kind.REFUSED, tag, "the allocator is closed", null);
         }
         try {
-            IdRange range = database.call(
+            return database.call(
                     AFTER_CONFLICT,
                     session -> WHILE_LOCKED.run(attempt -> table.take(session, tag, wanted, startAbove)
                             .orElseThrow(() -> new SQLTransactionRollbackException("the row has changed", "40001"))));
-            if (createTable != null) {
-                served.add(tag);
-            }
-            return range;
         } catch (BackendUnreachableException e) {
-            if (createTable != null && SqlFailureKind.of(e) == SqlFailureKind.BAD_STATEMENT && !served.contains(tag)) {
-                createTable.run();
-            }
             throw notAllocated(tag, e);
         }
     }
