@@ -131,13 +131,23 @@ final class Heartbeat {
     private boolean renewWatched(Lease lease) {
         long pause = lease.pauseNanos();
         CompletableFuture<Boolean> isLate = new CompletableFuture<>();
-        var unused =
-                SharedTimer.completeAfter(Duration.ofNanos(pause), true, isLate).thenRun(() -> keepUp(pause, 0, pause));
+        try {
+            if (mayNeedThreads()) {
+                var unused = SharedTimer.completeAfter(Duration.ofNanos(pause), true, isLate)
+                        .thenRun(() -> keepUp(pause, 0, pause));
+            }
+        } catch (OutOfMemoryError | IllegalStateException noThread) {
+            // The renewal needs no timer.
+        }
         try {
             return lease.renew();
         } finally {
             isLate.cancel(false);
         }
+    }
+
+    private synchronized boolean mayNeedThreads() {
+        return running * LEASES_PER_THREAD < leases.size();
     }
 
     /**
