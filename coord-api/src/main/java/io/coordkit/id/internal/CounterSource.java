@@ -19,4 +19,10 @@ public interface CounterSource {
     default int interleavedCounters() {
         return 0;
     }
+
+    /**
+     * Called when a further sequence opens on this allocator. Creates the table again if it is missing, as after a test's
+     * reset. A sequence that is already open must never do so, because the table may only have another name for a moment.
+     */
+    default void prepareFurtherSequence() {}
 }

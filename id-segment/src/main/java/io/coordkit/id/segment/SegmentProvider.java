@@ -9,6 +9,7 @@ import io.coordkit.id.IdGeneratorProvider;
 import io.coordkit.id.IdTags;
 import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.RangeAllocators;
+import io.coordkit.id.internal.CounterSource;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.IdViews;
 import io.coordkit.id.internal.RangeCounter;
@@ -55,6 +56,9 @@ public final class SegmentProvider implements IdGeneratorProvider, IdViews.Provi
             Settings ofStore = ofStore(settings, digits);
             SharedStores.Use<SharedStore> use = SharedStore.join(ofStore, () -> allocator(ofStore));
             opened.push(use.leave());
+            if (!use.opener().equals(ofStore.context()) && use.store().allocator() instanceof CounterSource source) {
+                source.prepareFurtherSequence();
+            }
             Segments segments = Segments.on(
                     use.store(), options, new NewSequenceLog(tag, settings.context(), observer), use.leave());
             opened.push(segments::close);

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitSetup;
+import io.coordkit.id.IdGenerator;
 import io.coordkit.id.IdUnavailableException;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.product.fixtures.Database;
@@ -60,9 +61,9 @@ class ManySequencesTest {
             try (Coordkit kit = openWith(1, pool)) {
                 wire.drain();
                 assertThat(kit.ids("tag1").next()).isEqualTo(2);
-                assertThat(statements(wire)).as("a known sequence").hasSize(4);
+                assertThat(statements(wire)).as("a known sequence").hasSize(5);
                 assertThat(kit.ids("new").next()).isOne();
-                assertThat(statements(wire)).as("a new sequence").hasSize(10);
+                assertThat(statements(wire)).as("a new sequence").hasSize(11);
                 assertThat(kit.openStores()).hasSize(3);
             }
         }
@@ -78,15 +79,15 @@ class ManySequencesTest {
     }
 
     @Test
-    void aNewSequence_createsADroppedTable_butARunningOneDoesNot() throws SQLException {
+    void aNewSequence_createsADroppedTable_butAnOpenOneDoesNot() throws SQLException {
         DataSource database = Database.H2.create();
         try (Coordkit kit = Coordkit.on(database)
                 .set("coordkit.ids.order.patience", "300ms")
                 .open()) {
-            kit.ids("order").next();
+            IdGenerator order = kit.ids("order");
             Database.execute(database, "DROP TABLE id_generator");
 
-            assertThatThrownBy(() -> kit.ids("order").fill(new long[2_000])).isInstanceOf(IdUnavailableException.class);
+            assertThatThrownBy(order::next).isInstanceOf(IdUnavailableException.class);
             assertThat(kit.ids("invoice").next()).isOne();
         }
     }

@@ -74,9 +74,15 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
 
     private final SqlExecutor database;
     private final RangeTable table;
+    private final Runnable startup;
     private volatile boolean closed;
 
     SqlRangeAllocator(SqlExecutor database, RangeTable table) {
+        this(database, table, () -> {});
+    }
+
+    private SqlRangeAllocator(SqlExecutor database, RangeTable table, Runnable startup) {
+        this.startup = startup;
         this.database = database;
         this.table = table;
     }
@@ -127,7 +133,8 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
         };
         SqlClient client = client(database, options.table());
         RangeTable table = database.start(client, start);
-        return new SqlRangeAllocator(database.executor(client, table.table()), table);
+        return new SqlRangeAllocator(
+                database.executor(client, table.table()), table, () -> database.start(client, start));
     }
 
     static SqlClient client(IdDatabase database, SqlRangeTable kind) {
@@ -206,6 +213,19 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
     public List<RangeCounter> counters(String tag) {
         return database.call(SqlRetryPolicy.NEVER, session -> table.counter(session, tag)).stream()
                 .toList();
+    }
+
+    /** Internal: applications should not call this method. */
+    @Override
+    public void prepareFurtherSequence() {
+        try {
+            var unused = counters("");
+        } catch (BackendUnreachableException e) {
+            if (SqlFailureKind.of(e) != SqlFailureKind.BAD_STATEMENT) {
+                throw e;
+            }
+            startup.run();
+        }
     }
 
     @Override
