@@ -1,7 +1,9 @@
 package io.coordkit.redis.redisson.internal;
 
 import io.coordkit.redis.internal.RedisFailure;
+import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -64,12 +66,19 @@ final class RedissonPipeline {
             return Optional.empty();
         }
         List<String> names = keys.stream().map(nameMapper).toList();
-        List<Object> parameters = new ArrayList<>(List.of(digest, names.size()));
+        List<String> parameters = new ArrayList<>(List.of(digest, Integer.toString(names.size())));
         parameters.addAll(names);
         parameters.addAll(arguments);
         return Optional.ofNullable(manager.getWriteEntry(manager.calcSlot(names.get(0))))
                 .map(this::loanAt)
-                .map(loan -> loan.send(parameters.toArray()));
+                .map(loan -> loan.send(encoded(parameters)));
+    }
+
+    /** For each text, Redisson would borrow a buffer from Netty's pool, which is a large part of a call's work. */
+    private static Object[] encoded(List<String> parameters) {
+        Object[] bytes = new Object[parameters.size()];
+        Arrays.setAll(bytes, i -> parameters.get(i).getBytes(StandardCharsets.UTF_8));
+        return bytes;
     }
 
     private @Nullable Loan loanAt(MasterSlaveEntry primary) {
