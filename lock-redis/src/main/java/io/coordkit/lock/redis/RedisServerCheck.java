@@ -44,14 +44,14 @@ final class RedisServerCheck {
     private static final Logger log = LoggerFactory.getLogger(RedisServerCheck.class);
     private static final CommandCheck COMMANDS = new CommandCheck(
             "locks",
-            List.of(TIME, GET, SET, DEL, ZCOUNT),
+            List.of(TIME, GET, SET, DEL, ZPOPMIN),
             List.of(
                     PTTL,
                     PEXPIRE,
                     PEXPIREAT,
                     ZADD,
                     ZREM,
-                    ZPOPMIN,
+                    ZCOUNT,
                     ZSCORE,
                     ZRANGE,
                     ZRANGEBYSCORE,

@@ -13,11 +13,14 @@ local refusal
 -- Returns true if the lock was given.
 local function pass_on(lock, queue, arrivals, gives)
   local turn = 1
-  while turn <= tonumber(ARGV[2]) and redis.call('ZCOUNT', queue, '-inf', '+inf') > 0 do
-    local time = redis.call('TIME')
-    local now = time[1] * 1000 + math.floor(time[2] / 1000)
+  while turn <= tonumber(ARGV[2]) do
     -- A Redis without free memory refuses SET and ZADD only as the first write of a script. So this one comes first.
-    local waiter, expiry, put_back = take_first(queue, arrivals, time)
+    local waiter, score, arrival = take_first(queue, arrivals)
+    if not waiter then
+      return false
+    end
+    local time = redis.call('TIME')
+    local now, expiry = time[1] * 1000 + math.floor(time[2] / 1000), tonumber(score)
     local value, listeners = false, 0
     if expiry >= now then
       local channel = ARGV[1] .. string.match(waiter, '^[^:]+')
@@ -30,7 +33,7 @@ local function pass_on(lock, queue, arrivals, gives)
     end
     if type(listeners) ~= 'number' then -- the waiter keeps its position, and finds the free lock when it asks again
       refusal = listeners.err
-      put_back()
+      put_back(queue, arrivals, waiter, score, arrival)
       return false
     end
     if listeners > 0 then

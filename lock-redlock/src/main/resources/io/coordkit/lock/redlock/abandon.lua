@@ -20,17 +20,18 @@ end
 
 -- A waiter is dead and is skipped if its entry in the queue has expired, or if its channel has no listener.
 local skipped = 0
-while skipped < tonumber(ARGV[3]) and redis.call('ZCOUNT', KEYS[2], '-inf', '+inf') > 0 do
-  local time = redis.call('TIME')
-  local now = time[1] * 1000 + math.floor(time[2] / 1000)
-  local waiter, expiry, put_back = take_first(KEYS[2], KEYS[3], time)
-  local listeners = 0
-  if expiry >= now then
+while skipped < tonumber(ARGV[3]) do
+  local waiter, expiry, arrival = take_first(KEYS[2], KEYS[3])
+  if not waiter then
+    break
+  end
+  local time, listeners = redis.call('TIME'), 0
+  if tonumber(expiry) >= time[1] * 1000 + math.floor(time[2] / 1000) then
     listeners = redis.pcall('PUBLISH', ARGV[2] .. string.match(waiter, '^[^:]+'), waiter)
     skipped = skipped + 1
   end
   if type(listeners) ~= 'number' then -- the waiter keeps its position, and finds the free lock when it asks again
-    put_back()
+    put_back(KEYS[2], KEYS[3], waiter, expiry, arrival)
     return {released, listeners.err}
   end
   if listeners > 0 then

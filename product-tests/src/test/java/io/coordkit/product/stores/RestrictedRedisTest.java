@@ -136,7 +136,7 @@ class RestrictedRedisTest {
     @Test
     void essentialCommandIsMissing_startNamesIt() throws Exception {
         String uri = oneServer();
-        assertNeeds(servers, () -> locks(uri).close(), "time", "get", "set", "del", "zcount");
+        assertNeeds(servers, () -> locks(uri).close(), "time", "get", "set", "del", "zpopmin");
         assertNeeds(servers, () -> workers(uri).close(), "time", "hget", "hgetall");
         assertNeeds(servers, () -> ranges(uri).close(), "hmget", "hset", "hincrby");
         assertThat(servers.get(0).command("DBSIZE")).isEqualTo("0");

@@ -43,7 +43,7 @@ local function enqueue(queue, arrivals, waiter, stay, may_wait, time)
   if not expiry or expiry - now < stay / 2 or expiry - now > stay then
     expiry = now + stay
     redis.call('ZADD', queue, string.format('%.0f', expiry), waiter)
-    redis.call('ZADD', arrivals, 'NX', string.format('%.0f', time[1] * 1000000 + time[2]), waiter)
+    redis.call('ZADD', arrivals, 'NX', string.format('%s%06d', time[1], time[2]), waiter)
   end
   -- Never shortened, because another waiter's TTL may be longer. Set to twice the TTL, so that few requests extend them.
   if redis.call('PTTL', queue) < stay then
@@ -62,24 +62,35 @@ local function leave(queue, arrivals, waiter)
   return waited
 end
 
--- Removes the waiter that has arrived first from a queue that is not empty. Returns it, its expiry, and a function that
--- puts it back.
-local function take_first(queue, arrivals, time)
-  local head = redis.call('ZPOPMIN', arrivals)
-  local expiry = head[1] and (queue == arrivals and head[2] or redis.call('ZSCORE', queue, head[1]))
-  if not expiry then
-    adopt(queue, arrivals, time)
-    head = redis.call('ZPOPMIN', arrivals)
-    expiry = redis.call('ZSCORE', queue, head[1])
-  end
-  redis.call('ZREM', queue, head[1])
-  return head[1], tonumber(expiry), function()
-    for key, score in pairs({[queue] = expiry, [arrivals] = head[2]}) do
-      redis.call('ZADD', key, score, head[1])
-      if redis.call('PTTL', key) < 0 then
-        redis.call('PEXPIREAT', key, expiry)
-      end
+-- Reverses take_first. A set that had become empty expires with this waiter.
+local function put_back(queue, arrivals, waiter, expiry, arrival)
+  for key, score in pairs({[queue] = expiry, [arrivals] = arrival}) do
+    redis.call('ZADD', key, score, waiter)
+    if redis.call('PTTL', key) < 0 then
+      redis.call('PEXPIREAT', key, expiry)
     end
   end
+end
+
+-- Removes the waiter that has arrived first. Returns it with its scores in 'queue' and 'arrivals', or nil if none waits.
+local function take_first(queue, arrivals)
+  local soonest = redis.call('ZPOPMIN', queue)
+  if #soonest == 0 or queue == arrivals then
+    return soonest[1], soonest[2], soonest[2]
+  end
+  local first = redis.call('ZPOPMIN', arrivals)
+  if first[1] == soonest[1] then -- as usual if all have the same TTL
+    return first[1], soonest[2], first[2]
+  end
+  -- If this was the only waiter, the set has lost its TTL. But it is then emptied again below.
+  redis.call('ZADD', queue, soonest[2], soonest[1])
+  local expiry = first[1] and redis.call('ZSCORE', queue, first[1])
+  if not expiry then
+    adopt(queue, arrivals, redis.call('TIME'))
+    first = redis.call('ZPOPMIN', arrivals)
+    expiry = redis.call('ZSCORE', queue, first[1])
+  end
+  redis.call('ZREM', queue, first[1])
+  return first[1], expiry, first[2]
 end
 
