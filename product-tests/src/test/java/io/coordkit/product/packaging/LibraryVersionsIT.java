@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.coordkit.product.fixtures.Database;
 import io.coordkit.product.fixtures.LockStore;
 import io.coordkit.testkit.QuickJvm;
+import io.coordkit.testkit.TestSize;
 import io.coordkit.testkit.server.FreePort;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -17,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Runs the core with the libraries that users' builds select. Our own build imports {@code coord-bom}, so no other test
@@ -57,6 +58,12 @@ class LibraryVersionsIT {
         }
     }
 
+    static List<Build> builds() {
+        return TestSize.isFull()
+                ? List.of(Build.values())
+                : List.of(Build.NO_BOM, Build.BOOT_3_5, Build.BOOT_4_0, Build.BOOT_4_2, Build.OWN_GRPC);
+    }
+
     private static String boot(String version) {
         return bom("org.springframework.boot", "spring-boot-dependencies", version);
     }
@@ -79,7 +86,7 @@ class LibraryVersionsIT {
     @BeforeAll
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
     static void buildTheProjects() throws Exception {
-        for (Build build : Build.values()) {
+        for (Build build : builds()) {
             OutsideBuilds.copyFolder(Path.of("src/test/outside-core"), build.project());
             Path pom = build.project().resolve("pom.xml");
             Files.writeString(
@@ -90,11 +97,11 @@ class LibraryVersionsIT {
                             .replace("<!-- further dependencies -->", build.dependencies));
         }
         OutsideBuilds.compileTogether(
-                directory, Stream.of(Build.values()).map(Build::name).toList());
+                directory, builds().stream().map(Build::name).toList());
     }
 
     @ParameterizedTest
-    @EnumSource
+    @MethodSource("builds")
     void locksIdsAndTccOverGrpc_work(Build build) throws Exception {
         String classPath =
                 Files.readString(build.project().resolve("classpath")).strip();
