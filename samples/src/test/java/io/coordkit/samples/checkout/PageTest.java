@@ -50,7 +50,9 @@ class PageTest {
 
             browser.click("#demo");
             browser.await("#orders li:nth-child(7) .verdict", "Confirmed");
-            browser.click("#inventory-fault");
+            // In this narrow window, each new order moves the button, so a click could miss it.
+            browser.run("document.getElementById('inventory-fault').focus(); return true");
+            browser.press(" ");
             browser.await("#inventory-fault:enabled", "Start the inventory");
             browser.await("[data-service=inventory]", "does not answer");
             browser.click("#buy");
