@@ -1,15 +1,11 @@
 package io.coordkit.product.kit;
 
-import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitSetup;
 import io.coordkit.product.fixtures.Database;
+import io.coordkit.product.fixtures.LoggedLines;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.tcc.TccSteps;
@@ -19,10 +15,9 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
-import org.slf4j.LoggerFactory;
 
 /** What a new user reads in the log. */
-@Isolated("changes the level of the log")
+@Isolated("reads the lines that all threads log")
 class FirstStartTest {
     private static final TccSteps<String, Void> IDLE =
             TccSteps.of((step, request) -> null, (step, request, none) -> {}, (step, request, none) -> {});
@@ -98,18 +93,9 @@ class FirstStartTest {
     }
 
     private static String logOfStart(CoordkitSetup setup) {
-        Logger logger = (Logger) LoggerFactory.getLogger("io.coordkit");
-        Level before = logger.getLevel();
-        ListAppender<ILoggingEvent> log = new ListAppender<>();
-        log.start();
-        logger.setLevel(Level.INFO);
-        logger.addAppender(log);
-        try {
+        try (LoggedLines log = new LoggedLines()) {
             setup.open().close();
-        } finally {
-            logger.detachAppender(log);
-            logger.setLevel(before);
+            return String.join("\n", log.with(""));
         }
-        return log.list.stream().map(ILoggingEvent::getFormattedMessage).collect(joining("\n"));
     }
 }
