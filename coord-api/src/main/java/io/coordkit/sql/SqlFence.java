@@ -3,7 +3,6 @@ package io.coordkit.sql;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.sql.Dialect;
-import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.lock.FenceMark;
@@ -12,9 +11,11 @@ import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
-import java.util.Optional;
+import java.util.Locale;
+import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -42,6 +43,8 @@ public final class SqlFence {
     private static final String NAME = "[A-Za-z_][A-Za-z0-9_]{0,63}";
     private static final Pattern COLUMN = Pattern.compile(NAME);
     private static final Pattern TABLE = Pattern.compile("(" + NAME + "\\.)?" + NAME);
+    private static final Pattern UUID = Pattern.compile("(\\p{XDigit}-?){32}");
+    private static final Pattern UUID_BYTES = Pattern.compile("(?i)(var)?binary\\(16\\b.*");
 
     private final String table;
     private final List<String> keyColumns;
@@ -49,6 +52,10 @@ public final class SqlFence {
     private final String find;
     private final int era;
     private final AtomicBoolean warned = new AtomicBoolean();
+
+    /** The definitions of the table's columns, by their names in lower case. */
+    private volatile Map<String, String> columns = Map.of();
+
     private volatile boolean checked;
     private volatile boolean hasSeveralWriters;
 
@@ -86,7 +93,8 @@ public final class SqlFence {
      *
      * @param key the row's value in the key column
      * @return false if the row has seen a newer token or does not exist. The caller must then write nothing
-     * @throws ConfigurationException if a column is too narrow for tokens, or the row's fence is NULL
+     * @throws ConfigurationException if a column is too narrow for tokens, if the row's fence is NULL, or if the key is
+     *     the text of a UUID and its column stores 16 bytes
      * @throws SQLException from the database
      */
     public boolean enter(Connection connection, String key, Hold hold) throws SQLException {
@@ -117,7 +125,11 @@ public final class SqlFence {
                     table);
         }
         try {
-            return raise(sql, key, hold.token());
+            boolean isRaised = raise(sql, key, hold.token());
+            if (!isRaised) {
+                requireComparable(key);
+            }
+            return isRaised;
         } catch (SQLException e) {
             throw sql.dialect().asStandardConflict("The fence of table " + table, e);
         }
@@ -175,16 +187,31 @@ public final class SqlFence {
      * number in place of a larger token. The fence would then accept every lock holder.
      */
     private void requireColumns(Statements sql) throws SQLException {
-        int dot = table.indexOf('.');
-        Optional<String> schema = dot < 0 ? Optional.empty() : Optional.of(table.substring(0, dot));
-        QualifiedTable found = TableCatalog.of(sql, schema).find(sql, table.substring(dot + 1));
-        requireColumn(sql, found, "fence_era", "INT", Integer.MAX_VALUE);
-        requireColumn(sql, found, "fence_token", "BIGINT", Long.MAX_VALUE);
+        List<String> used = new ArrayList<>(keyColumns);
+        used.addAll(List.of("fence_era", "fence_token"));
+        columns = sql.dialect().columnsInTransaction(sql, table, used);
+        requireColumn(sql, "fence_era", "INT", Integer.MAX_VALUE);
+        requireColumn(sql, "fence_token", "BIGINT", Long.MAX_VALUE);
     }
 
-    private void requireColumn(Statements sql, QualifiedTable found, String column, String type, long needed)
-            throws SQLException {
-        long largest = TableCatalog.largest(sql, found, column);
+    /** Rejects a key that no row can match. The caller would take the result for a lost lock. */
+    private void requireComparable(List<String> key) {
+        for (int i = 0; i < key.size(); i++) {
+            String column = keyColumns.get(i);
+            String type = columns.getOrDefault(column.toLowerCase(Locale.ROOT), "");
+            if (UUID_BYTES.matcher(type).matches()
+                    && UUID.matcher(String.valueOf(key.get(i))).matches()) {
+                throw new ConfigurationException("Column " + column + " of table " + table + " stores 16 bytes, but the"
+                        + " fence compares it with the text of a UUID, so it finds no row. Give the fence a key column"
+                        + " with that text. On MySQL, run: ALTER TABLE " + table + " ADD " + column
+                        + "_text CHAR(36) AS"
+                        + " (BIN_TO_UUID(" + column + ")) STORED UNIQUE");
+            }
+        }
+    }
+
+    private void requireColumn(Statements sql, String column, String type, long needed) {
+        long largest = TableCatalog.largest(columns, column);
         if (largest < needed) {
             throw new ConfigurationException("Column " + column + " of table " + table + " cannot store numbers above "
                     + largest + ", but fencing tokens are larger. Run: " + alter(sql, column, type));

@@ -3,6 +3,7 @@ package io.coordkit.internal.sql;
 import io.coordkit.ConfigurationException;
 import io.coordkit.sql.DatabaseKind;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
@@ -25,7 +26,7 @@ import org.jspecify.annotations.Nullable;
 public interface Dialect {
     static Dialect of(DatabaseKind kind) {
         return switch (kind) {
-            case MYSQL -> MySqlDialect.INSTANCE;
+            case MYSQL -> MySqlDialect.MYSQL;
             case H2 -> H2Dialect.INSTANCE;
             case POSTGRESQL -> PostgreSqlDialect.INSTANCE;
         };
@@ -33,11 +34,13 @@ public interface Dialect {
 
     /** Returns the dialect of the connection, or throws a {@link ConfigurationException} if there is none. */
     static Dialect of(Connection connection) throws SQLException {
-        String product = connection.getMetaData().getDatabaseProductName();
-        return all().filter(dialect -> dialect.products().contains(product.toLowerCase(Locale.ROOT)))
+        DatabaseMetaData database = connection.getMetaData();
+        String product = database.getDatabaseProductName();
+        Dialect found = all().filter(dialect -> dialect.products().contains(product.toLowerCase(Locale.ROOT)))
                 .findFirst()
                 .orElseThrow(() -> new ConfigurationException(
                         "Database '" + product + "' is not supported; use PostgreSQL, MySQL, MariaDB or H2"));
+        return found.kind() == DatabaseKind.MYSQL ? MySqlDialect.of(database) : found;
     }
 
     /** Whether the connection has this dialect. Unlike {@link #of(Connection)}, this accepts any database. */
@@ -141,6 +144,9 @@ public interface Dialect {
     /** Whether the database refuses writes, as a replica does. */
     boolean isReadOnly(Statements sql) throws SQLException;
 
+    /** Whether the connection's account may write to the table now. Locks and changes no row. */
+    boolean acceptsWrites(Statements sql, QualifiedTable table) throws SQLException;
+
     /** Whether switching auto-commit on or off takes a round trip that is worth another thread. */
     boolean sendsAutoCommit();
 
@@ -172,6 +178,12 @@ public interface Dialect {
      * @param statement null during a commit
      */
     void cancel(Connection connection, @Nullable Statement statement) throws SQLException;
+
+    /**
+     * Whether a commit may be ended on the server. False if that can make it visible before a replica has it, and
+     * {@link #onceReplicated} cannot wait for the replica afterwards.
+     */
+    boolean mayCancelCommit();
 
     /**
      * Returns a call that ends the connection's statement on the server, after the driver has stopped waiting and closed
@@ -214,6 +226,9 @@ public interface Dialect {
 
     /** The end of a locking query that skips locked rows. Empty if the database cannot do that. */
     String skipLocked();
+
+    /** The keyword of an insert that waits at most 1 s for a locked table, on databases whose backups lock tables. */
+    String insertUnlessTableLocked();
 
     /**
      * Follows the condition of a query, which then ends only when the matching rows would survive a failover. Its result
@@ -311,6 +326,14 @@ public interface Dialect {
 
     /** Each column's definition, such as {@code bigint NOT NULL}, by its name in lower case. Empty without a table. */
     Map<String, String> columns(Statements sql, QualifiedTable table) throws SQLException;
+
+    /**
+     * As {@link #columns}, inside a transaction of the application, and at least for the given columns. Does not start
+     * that transaction's snapshot, unless every statement does.
+     *
+     * @param table a plain identifier with an optional schema
+     */
+    Map<String, String> columnsInTransaction(Statements sql, String table, List<String> columns) throws SQLException;
 
     /** One entry for each column of each unique key. The name of the primary key begins with {@code PRIMARY}. */
     List<KeyColumn> uniqueKeys(Statements sql, QualifiedTable table) throws SQLException;

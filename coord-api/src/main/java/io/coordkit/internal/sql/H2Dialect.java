@@ -129,6 +129,11 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
+    public boolean acceptsWrites(Statements sql, QualifiedTable table) throws SQLException {
+        return TableCatalog.mayLock(sql, table);
+    }
+
+    @Override
     public boolean isReadOnly(Statements sql) throws SQLException {
         return sql.one(row -> row.getBoolean(1), "SELECT READONLY()");
     }
@@ -240,6 +245,22 @@ enum H2Dialect implements Dialect {
     @Override
     public String withoutMatches(String text) {
         return "REGEXP_REPLACE(" + text + ", ?, '')";
+    }
+
+    @Override
+    public boolean mayCancelCommit() {
+        return true;
+    }
+
+    @Override
+    public String insertUnlessTableLocked() {
+        return "INSERT";
+    }
+
+    @Override
+    public Map<String, String> columnsInTransaction(Statements sql, String table, List<String> columns)
+            throws SQLException {
+        return columns(sql, TableCatalog.named(sql, table));
     }
 
     @Override

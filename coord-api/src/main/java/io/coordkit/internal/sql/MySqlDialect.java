@@ -6,7 +6,10 @@ import static io.coordkit.internal.sql.SqlSyntax.between;
 import io.coordkit.internal.sql.ServerTraits.Cluster;
 import io.coordkit.sql.DatabaseKind;
 import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
+import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.SQLTransactionRollbackException;
@@ -33,7 +36,8 @@ import org.jspecify.annotations.Nullable;
  * explains the settings for durable commits.
  */
 enum MySqlDialect implements Dialect {
-    INSTANCE;
+    MYSQL,
+    MARIADB;
 
     /** MariaDB turns a list of 1,000 values into a subquery. A statement may then lock more rows than those listed. */
     private static final int KEYS_AT_ONCE = 500;
@@ -43,6 +47,7 @@ enum MySqlDialect implements Dialect {
     private static final String FLUSH = "innodb_flush_log_at_trx_commit";
     private static final String PACKET = "max_allowed_packet";
     private static final String SAFE_UPDATES = "sql_safe_updates";
+    private static final String ENGINE_READ_ONLY = "innodb_read_only";
     private static final String SYNC_WAIT = "wsrep_sync_wait";
     private static final String GROUP = "group_replication_group_name";
     private static final String SINGLE_PRIMARY = "group_replication_single_primary_mode";
@@ -52,6 +57,8 @@ enum MySqlDialect implements Dialect {
 
     private static final String OF_TABLE = " WHERE table_schema = ? AND table_name IN (?, ?)";
     private static final int LOCK_WAIT_TIMEOUT = 1205;
+    private static final int LOCK_NOWAIT = 3572;
+    private static final int CANNOT_LOCK_FILE = 1015;
     private static final int LOCK_TABLE_FULL = 1206;
     private static final Pattern VARIABLE = Pattern.compile("@([\\w.$]*)");
     private static final int DEADLOCK = 1213;
@@ -78,6 +85,11 @@ enum MySqlDialect implements Dialect {
 
     private static final Pattern HARMLESS =
             anyOf("(CREATE|DESC|DESCRIBE|DO|DROP|LOAD DATA|PREPARE|ROLLBACK|SET(?! STATEMENT)|USE)\\b");
+
+    /** Both drivers work with both servers, so only the version tells them apart. */
+    static MySqlDialect of(DatabaseMetaData database) throws SQLException {
+        return String.valueOf(database.getDatabaseProductVersion()).contains("MariaDB") ? MARIADB : MYSQL;
+    }
 
     @Override
     public DatabaseKind kind() {
@@ -244,7 +256,18 @@ enum MySqlDialect implements Dialect {
 
     @Override
     public boolean isReadOnly(Statements sql) throws SQLException {
-        return sql.one(row -> row.getBoolean(1), "SELECT CONCAT(@@read_only) NOT IN ('0', 'OFF')");
+        return sql.one(row -> row.getBoolean(1), "SELECT " + isOn("read_only") + " OR " + isOn(ENGINE_READ_ONLY));
+    }
+
+    /** An administrator may write in spite of {@code read_only}. A read-only engine accepts the probe, but no write. */
+    @Override
+    public boolean acceptsWrites(Statements sql, QualifiedTable table) throws SQLException {
+        return TableCatalog.mayLock(sql, table)
+                && sql.one(row -> !row.getBoolean(1), "SELECT " + isOn(ENGINE_READ_ONLY));
+    }
+
+    private static String isOn(String flag) {
+        return "CONCAT(@@" + flag + ") NOT IN ('0', 'OFF')";
     }
 
     @Override
@@ -271,15 +294,19 @@ enum MySqlDialect implements Dialect {
     public Optional<SqlFailureKind> classify(SQLException failure) {
         return switch (code(failure)) {
             case DEADLOCK, RECORD_CHANGED -> Optional.of(SqlFailureKind.CONFLICT);
-            case LOCK_WAIT_TIMEOUT -> Optional.of(SqlFailureKind.LOCK_TIMEOUT);
+            case LOCK_WAIT_TIMEOUT, LOCK_NOWAIT -> Optional.of(SqlFailureKind.LOCK_TIMEOUT);
             case 1062 -> Optional.of(SqlFailureKind.DUPLICATE_KEY);
             case 1290, 1792, 1836 -> Optional.of(SqlFailureKind.READ_ONLY);
+            case CANNOT_LOCK_FILE -> // 165 is the engine's code for innodb_read_only
+                Optional.of(SqlFailureKind.READ_ONLY)
+                        .filter(kind -> String.valueOf(failure.getMessage()).contains(" 165 - "));
             case 1118, 1153, 1406 -> Optional.of(SqlFailureKind.TOO_LARGE); // the row, the packet, or one value
             case 1412 -> Optional.of(SqlFailureKind.NEWER_TABLE);
             case 1366 -> Optional.of(SqlFailureKind.UNSTORABLE_TEXT);
             case 1044, 1142, 1143, 1227 -> Optional.of(SqlFailureKind.NO_RIGHT);
-            // The client's host is not allowed, the password is missing or expired, or the account is locked.
-            case 1130, 1698, 1820, 1862, 3118, 4151 -> Optional.of(SqlFailureKind.BAD_LOGIN);
+            // The client's host is not allowed, the password is missing or expired, or the account is locked. MySQL
+            // reports a missing authentication plugin also for some unknown accounts.
+            case 1130, 1524, 1698, 1820, 1862, 3118, 4151 -> Optional.of(SqlFailureKind.BAD_LOGIN);
             case 1049 -> Optional.of(SqlFailureKind.NO_DATABASE);
             case 1203, 1226 ->
                 Optional.of(SqlFailureKind.OTHER); // too many connections, with the state of a bad statement
@@ -358,6 +385,12 @@ enum MySqlDialect implements Dialect {
         }
     }
 
+    /** On MariaDB, {@code KILL} and {@code KILL QUERY} end a commit's wait for the semi-synchronous replica. */
+    @Override
+    public boolean mayCancelCommit() {
+        return this == MYSQL;
+    }
+
     /** After a failover, another session may have the same number. Its statement would not have that age. */
     @Override
     public Optional<LateCancel> cancelAfterLoss(Connection connection) throws SQLException {
@@ -421,6 +454,14 @@ enum MySqlDialect implements Dialect {
     @Override
     public String skipLocked() {
         return " SKIP LOCKED";
+    }
+
+    /** As comments, so that proxies still recognize an insert. */
+    @Override
+    public String insertUnlessTableLocked() {
+        return this == MARIADB
+                ? "/*M! SET STATEMENT lock_wait_timeout=1 FOR */ INSERT"
+                : "INSERT /*+ SET_VAR(lock_wait_timeout=1) */";
     }
 
     @Override
@@ -664,6 +705,30 @@ enum MySqlDialect implements Dialect {
                 "SELECT column_name, column_type, collation_name, is_nullable FROM information_schema.columns"
                         + OF_TABLE + " ORDER BY ordinal_position",
                 names(table)));
+    }
+
+    /** On MySQL, the information schema is in InnoDB tables, so even a query of it starts the snapshot. */
+    @Override
+    public Map<String, String> columnsInTransaction(Statements sql, String table, List<String> columns)
+            throws SQLException {
+        String none = "SELECT " + String.join(", ", columns) + " FROM " + table + " WHERE 1 = 0 FOR UPDATE";
+        try (PreparedStatement query = sql.connection().prepareStatement(none);
+                ResultSet rows = query.executeQuery()) {
+            List<Map.Entry<String, String>> types = new ArrayList<>();
+            for (String column : columns) {
+                types.add(Map.entry(column, definition(rows.getMetaData(), types.size() + 1)));
+            }
+            return ColumnType.byName(types);
+        }
+    }
+
+    /** The drivers report {@code TINYINT(1)} as a boolean. */
+    private static String definition(ResultSetMetaData columns, int index) throws SQLException {
+        String[] type = columns.getColumnTypeName(index).split(" ", 2);
+        int size = columns.getPrecision(index);
+        return size == 1 && type[0].matches("BIT|BOOLEAN")
+                ? "TINYINT"
+                : type[0] + "(" + size + ", " + columns.getScale(index) + ") " + (type.length > 1 ? type[1] : "");
     }
 
     /** A key may cover only the beginning of a text. It then refuses different texts that begin alike. */

@@ -153,6 +153,11 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
+    public boolean acceptsWrites(Statements sql, QualifiedTable table) throws SQLException {
+        return TableCatalog.mayLock(sql, table);
+    }
+
+    @Override
     public boolean isReadOnly(Statements sql) throws SQLException {
         return sql.one(row -> row.getBoolean(1), "SELECT current_setting('transaction_read_only') = 'on'");
     }
@@ -349,6 +354,22 @@ enum PostgreSqlDialect implements Dialect {
     @Override
     public String withoutMatches(String text) {
         return "REGEXP_REPLACE(" + text + ", ?, '', 'g')";
+    }
+
+    @Override
+    public boolean mayCancelCommit() {
+        return true;
+    }
+
+    @Override
+    public String insertUnlessTableLocked() {
+        return "INSERT";
+    }
+
+    @Override
+    public Map<String, String> columnsInTransaction(Statements sql, String table, List<String> columns)
+            throws SQLException {
+        return columns(sql, TableCatalog.named(sql, table));
     }
 
     @Override

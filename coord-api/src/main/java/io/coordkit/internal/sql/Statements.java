@@ -133,7 +133,7 @@ public class Statements {
             statement.setMaxRows(0); // Connector/J takes a default from the option maxRows
             bind(statement, arguments);
             return read(
-                    run(
+                    query(
                             statement,
                             () -> prefix.isEmpty()
                                     ? statement.executeQuery()
@@ -200,6 +200,11 @@ public class Statements {
     /** Makes the driver's call that runs a statement. A subclass can watch the call. */
     protected <T> T run(@Nullable Statement statement, Call<T> call) throws SQLException {
         return call.run();
+    }
+
+    /** As {@link #run}, for a query. */
+    protected <T> T query(Statement statement, Call<T> call) throws SQLException {
+        return run(statement, call);
     }
 
     /** Called if a setting stays on the connection. Usually the connection is lost then. */

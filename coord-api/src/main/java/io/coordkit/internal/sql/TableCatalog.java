@@ -5,6 +5,7 @@ import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentSkipListSet;
@@ -273,9 +274,33 @@ public final class TableCatalog {
      * strict SQL mode, a database stores this number in place of a larger one, without an error.
      */
     public static long largest(Statements sql, QualifiedTable table, String column) throws SQLException {
-        ColumnType type = ColumnType.parse(
-                String.valueOf(sql.dialect().columns(sql, table).get(column)));
+        return largest(sql.dialect().columns(sql, table), column);
+    }
+
+    /** As {@link #largest(Statements, QualifiedTable, String)}, given the definitions of the table's columns. */
+    public static long largest(Map<String, String> columns, String column) {
+        ColumnType type = ColumnType.parse(String.valueOf(columns.get(column)));
         return type.kind() == ColumnType.Kind.NUMBER ? type.capacity() : Long.MAX_VALUE;
+    }
+
+    /** Finds a table of the application by a plain identifier with an optional schema. */
+    static QualifiedTable named(Statements sql, String table) throws SQLException {
+        int dot = table.indexOf('.');
+        return of(sql, dot < 0 ? Optional.empty() : Optional.of(table.substring(0, dot)))
+                .find(sql, table.substring(dot + 1));
+    }
+
+    /** Whether the server accepts a locking read of the table, which needs the right to write. Locks no row. */
+    static boolean mayLock(Statements sql, QualifiedTable table) throws SQLException {
+        try {
+            sql.list(row -> true, "SELECT 1 FROM " + table + " WHERE 1 = 0 FOR UPDATE");
+            return true;
+        } catch (SQLException e) {
+            if (SqlFailureKind.of(e).isForbidden()) {
+                return false;
+            }
+            throw e;
+        }
     }
 
     /** Throws a {@link ConfigurationException} if the database stores an empty text as NULL. */

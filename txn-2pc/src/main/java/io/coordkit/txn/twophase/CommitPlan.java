@@ -24,7 +24,8 @@ sealed interface CommitPlan<T> {
     BegunRun<T> begin(XaTransaction tx, CoordinatorEngine coordinator);
 
     /** The only branch commits without a vote, and its database stores the decision. */
-    record OnePhase<T>(OnePhaseCommit commit, OpenDatabase database, XaBranch branch) implements CommitPlan<T> {
+    record OnePhase<T>(OnePhaseCommit commit, UnknownOnePhaseOutcomes unknown, OpenDatabase database, XaBranch branch)
+            implements CommitPlan<T> {
         @Override
         public BegunRun<T> begin(XaTransaction tx, CoordinatorEngine coordinator) {
             CompletableFuture<OnePhaseCommit.Result> decision = database.work(
@@ -35,6 +36,9 @@ sealed interface CommitPlan<T> {
                         tx.gid(), tx.start(), value.ofBody(), decision.thenApply(OnePhaseCommit.Result::status));
                 if (!decision.isDone()) {
                     tx.expire(); // the timeout has passed, but its timer may be late
+                }
+                if (outcome instanceof Outcome.Unknown) {
+                    unknown.add(tx.gid(), database);
                 }
                 return outcome instanceof Outcome.Committed && !decision.join().isOwn()
                         ? coordinator.answer(decision.join().status(), tx.start(), value)

@@ -1,5 +1,7 @@
 package io.coordkit.txn.twophase;
 
+import static java.util.Objects.requireNonNull;
+
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
 import io.coordkit.txn.coordinator.internal.DecisionWriter;
 import io.coordkit.txn.core.internal.LogLocation;
@@ -19,10 +21,14 @@ import org.slf4j.LoggerFactory;
  * Chooses the {@link CommitPlan} of each transaction of one coordinator. Thread-safe.
  *
  * @param onePhase commits transactions that use only one database; null to commit them in two phases as well
+ * @param unknown null if {@code onePhase} is
  * @param lastResource whether a branch in the log's database may commit together with the decision
  */
 record CommitPlanner(
-        CoordinatorEngine coordinator, @Nullable OnePhaseCommit onePhase, boolean lastResource) {
+        CoordinatorEngine coordinator,
+        @Nullable OnePhaseCommit onePhase,
+        @Nullable UnknownOnePhaseOutcomes unknown,
+        boolean lastResource) {
     private static final Logger log = LoggerFactory.getLogger(CommitPlanner.class);
 
     /**
@@ -36,7 +42,10 @@ record CommitPlanner(
             Optional<XaTransaction.OnlyBranch> only = withWork == null ? tx.onlyBranch() : Optional.empty();
             if (only.isPresent() && coordinator.outcome(tx.gid()).isEmpty()) {
                 return Optional.of(new CommitPlan.OnePhase<>(
-                        onePhase, only.get().database(), only.get().branch()));
+                        onePhase,
+                        requireNonNull(unknown),
+                        only.get().database(),
+                        only.get().branch()));
             }
             if (tx.hasOnePhaseOutcome(onePhase)) {
                 return Optional.empty();
@@ -51,6 +60,7 @@ record CommitPlanner(
     private <T> CommitPlan<T> withVotes(XaTransaction tx, @Nullable DecisionWriter<T> withWork) {
         List<TxnBranch> all = tx.endBranches();
         List<XaBranch> others = new ArrayList<>(tx.inDatabases());
+        VotePlan prepare = VotePlan.prepare(tx::timeLeft, withWork != null || all.size() > others.size());
         Optional<LogLocation> location =
                 lastResource && withWork == null ? coordinator.logLocation(all) : Optional.empty();
         for (XaBranch branch : tx.inDatabases()) {
@@ -59,15 +69,13 @@ record CommitPlanner(
                 LastResource last = new LastResource(branch);
                 if (finish(branch, VotePlan.decideOnThisThread(tx::timeLeft, last::insert, last::isAbandoned))) {
                     // The caller would only wait for a single vote. With more, it must stay free to notice a refusal.
-                    VotePlan vote = all.size() == 2
-                            ? VotePlan.prepareOnThisThread(tx::timeLeft)
-                            : VotePlan.prepare(tx::timeLeft);
+                    VotePlan vote = all.size() == 2 ? VotePlan.prepareOnThisThread(tx::timeLeft) : prepare;
                     others.forEach(other -> finish(other, vote));
                     return new CommitPlan.WithLastResource<>(all, last, location.get());
                 }
             }
         }
-        others.forEach(other -> finish(other, VotePlan.prepare(tx::timeLeft)));
+        others.forEach(other -> finish(other, prepare));
         return new CommitPlan.PrepareAll<>(all, withWork == null ? coordinator.writerInLog() : withWork);
     }
 

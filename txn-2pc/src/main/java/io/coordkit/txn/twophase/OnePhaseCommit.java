@@ -9,6 +9,7 @@ import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
 import io.coordkit.txn.core.internal.participant.ConflictRefusals;
+import io.coordkit.txn.twophase.internal.database.BranchXid;
 import io.coordkit.txn.twophase.internal.database.DatabaseFailure;
 import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import io.coordkit.txn.twophase.internal.database.XaBranch;
@@ -192,7 +193,21 @@ final class OnePhaseCommit {
                 .map(database -> new AbortCause(AbortCode.BUSY, database.name(), ""));
     }
 
-    private Optional<TxnStatus> stored(OpenDatabase database, String gid) {
+    /**
+     * Whether a branch that the database has listed as prepared may be a one-phase commit. The log must not be asked about
+     * it, because it would store an abort. Asks only this database, so that the others may be down.
+     */
+    boolean mayBeCommittingAlone(OpenDatabase database, BranchXid xid) {
+        return database.server().detachesBranches()
+                && ask(database, xid.gid(), () -> {
+                    OnePhaseOutcomes rows = of(database);
+                    return database.ask(sql -> rows.isBeingWritten(sql, xid.gid()))
+                            || !database.inDoubt().contains(xid); // the commit may just have ended
+                });
+    }
+
+    /** @throws TxnException if the database does not answer */
+    Optional<TxnStatus> stored(OpenDatabase database, String gid) {
         return ask(database, gid, () -> {
             OnePhaseOutcomes rows = of(database);
             Optional<TxnStatus> outcome = database.ask(sql -> rows.find(sql, gid));

@@ -88,6 +88,19 @@ final class OnePhaseOutcomes {
                 gid);
     }
 
+    /** Whether an open transaction has written the gid's outcome. */
+    boolean isBeingWritten(Statements sql, String gid) throws SQLException {
+        try {
+            sql.list(row -> true, "SELECT 1 FROM " + table + " WHERE gid = ? FOR UPDATE NOWAIT", gid);
+            return false;
+        } catch (SQLException e) {
+            if (SqlFailureKind.of(e) == SqlFailureKind.LOCK_TIMEOUT) {
+                return true;
+            }
+            throw e;
+        }
+    }
+
     /** Deletes a batch of the outcomes that are older than the retention, and returns how many. */
     int purge(Statements sql, Duration retention) throws SQLException {
         String old = "decided_ms < " + sql.dialect().nowMillis() + " - ?";

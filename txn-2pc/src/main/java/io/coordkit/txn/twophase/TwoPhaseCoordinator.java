@@ -88,13 +88,17 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
             CoordinatorEngine coordinator,
             Map<String, OpenDatabase> databases,
             @Nullable OnePhaseCommit onePhase,
-            boolean lastResource,
+            Builder options,
             List<InDoubtScan> scans,
             SystemScheduler scheduler) {
         super(coordinator);
         this.databases = databases;
         this.onePhase = onePhase;
-        this.planner = new CommitPlanner(coordinator, onePhase, lastResource);
+        this.planner = new CommitPlanner(
+                coordinator,
+                onePhase,
+                onePhase == null ? null : new UnknownOnePhaseOutcomes(onePhase, coordinator, options.resolveAfter),
+                options.lastResource);
         this.scans = scans;
         this.scheduler = scheduler;
         this.purges = Purge.loop(
@@ -173,6 +177,9 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
         scheduler.close();
         scans.forEach(InDoubtScan::stop);
         purges.stop();
+        if (planner.unknown() != null) {
+            planner.unknown().stop();
+        }
         earlierRuns.close();
         super.close();
         databases.values().forEach(OpenDatabase::close);
@@ -188,6 +195,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
         private final Map<String, String> schemas = new HashMap<>();
         private Duration scanEvery = TwoPhaseSetting.SCAN_EVERY.byDefault();
         private boolean onePhase;
+        private Duration resolveAfter = Duration.ofSeconds(30);
         private boolean lazyBegin;
         private boolean lastResource = TwoPhaseSetting.LAST_RESOURCE.byDefault();
 
@@ -255,9 +263,18 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
          *
          * <p>If a transaction runs again with the same global id (gid), it must use the same database again. Otherwise,
          * the second run does not find the first outcome, and can commit as well.
+         *
+         * <p>After an unknown outcome, the coordinator calls {@link TwoPhaseCoordinator#resolve} itself, once the database
+         * has answered for 30 s. If the process ends before that, the caller must call it.
          */
         public Builder onePhase() {
             onePhase = true;
+            return this;
+        }
+
+        /** For tests; see {@link UnknownOnePhaseOutcomes}. */
+        Builder resolveAfter(Duration wait) {
+            resolveAfter = wait;
             return this;
         }
 
@@ -332,11 +349,14 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
                         NonBlockingInquiries.of(Map.of(home(), coordinator.inquiries()), scheduler);
                 List<InDoubtScan> scans = opened.values().stream()
                         .map(database -> new InDoubtScan(
-                                database, new CoordinatorInDoubt(database, home(), homes), scheduler, scanEvery))
+                                database,
+                                new CoordinatorInDoubt(database, home(), homes, outcomes),
+                                scheduler,
+                                scanEvery))
                         .toList();
                 scans.forEach(InDoubtScan::start);
                 TwoPhaseCoordinator service =
-                        new TwoPhaseCoordinator(coordinator, opened, outcomes, lastResource, scans, scheduler);
+                        new TwoPhaseCoordinator(coordinator, opened, outcomes, this, scans, scheduler);
                 if (outcomes != null) {
                     service.purges.start();
                 }

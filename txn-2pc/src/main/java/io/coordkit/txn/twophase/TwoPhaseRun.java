@@ -144,6 +144,9 @@ final class TwoPhaseRun implements TwoPhaseCall {
         TxnStart start = coordinator.start(terms);
         coordinator.warnIfInsideStep(gid);
         earlierRuns.runsAgain(gid);
+        if (planner.unknown() != null) {
+            planner.unknown().runsAgain(gid);
+        }
         long deadline = scheduler.nanoTime() + terms.timeout().toNanos();
         Supplier<Duration> timeLeft = () -> Duration.ofNanos(Math.max(0, deadline - scheduler.nanoTime()));
         XaTransaction tx = new XaTransaction(gid, coordinator, databases, start, timeLeft, serial);

@@ -195,9 +195,9 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
     }
 
     private TxnRecord write(TxnProposal proposal, TxnFacts facts) {
-        return database.ask(
-                "decision " + proposal.decision() + " of '" + proposal.gid() + "'",
-                session -> table.decide(session, proposal, facts));
+        String what = "decision " + proposal.decision() + " of '" + proposal.gid() + "'";
+        return LogDatabase.whileLocked(
+                proposal, () -> database.ask(what, session -> table.decide(session, proposal, facts)));
     }
 
     @Override
@@ -211,12 +211,11 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
     }
 
     private TxnRecord write(TxnProposal commit, TxnFacts facts, Work work) {
+        String what = "decision " + commit.decision() + " of '" + commit.gid() + "' with local work";
+        LogDatabase.WithWork<TxnRecord> attempt =
+                (runner, caller) -> new LocalWorkAttempt(database, table, commit, facts, work).decide(runner, caller);
         try {
-            return database.askWithWork(
-                    "decision " + commit.decision() + " of '" + commit.gid() + "' with local work",
-                    work,
-                    (runner, caller) ->
-                            new LocalWorkAttempt(database, table, commit, facts, work).decide(runner, caller));
+            return LogDatabase.whileLocked(commit, () -> database.askWithWork(what, work, attempt));
         } catch (TxnException e) {
             if (SqlErrors.isContention(e)) {
                 throw new WorkFailedException(commit.gid(), e);

@@ -68,7 +68,7 @@ final class InboxRow {
         }
         Seen seen = sql.first(
                         row -> new Seen(row.getLong(1), row.getBytes(2)),
-                        "SELECT seen, result FROM " + table + ONE,
+                        "SELECT seen, result FROM " + table + ONE + " FOR UPDATE", // starts no snapshot
                         key)
                 .orElseThrow(() -> new SQLTransactionRollbackException(
                         "Inbox '" + key.get(0)

@@ -17,6 +17,7 @@ import io.coordkit.jdbc.internal.claims.ServiceClaims;
 import io.coordkit.jdbc.internal.notify.Hints;
 import io.coordkit.jdbc.internal.pool.ConnectionUse;
 import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
+import io.coordkit.sql.DatabaseKind;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
@@ -96,11 +97,29 @@ record SagaStore(
     SagaRow insert(SagaRow row) {
         return call(sql -> row.start.steps().waits().isEmpty()
                 ? sagas.insert(sql, row)
-                : sql.inTransaction(() -> insertInTransaction(sql, row)));
+                : sql.inTransaction(() -> insertInTransaction(sql, row, true)));
     }
 
-    SagaRow insertInTransaction(Statements sql, SagaRow row) throws SQLException {
-        SagaRow stored = sagas.insertInTransaction(sql, row);
+    /**
+     * On MySQL, a plain query would start the caller's snapshot, perhaps before the caller takes its locks. So another
+     * connection looks for an earlier start, if one is certain to be free.
+     */
+    SagaRow insertForCaller(Statements sql, SagaRow row) throws SQLException {
+        boolean readsHere = dialect.kind() != DatabaseKind.MYSQL;
+        Optional<SagaRow> first = !readsHere && executor.isIndependent() ? findIfAnswering(row.id()) : Optional.empty();
+        return first.isPresent() ? first.get() : insertInTransaction(sql, row, readsHere);
+    }
+
+    private Optional<SagaRow> findIfAnswering(String id) {
+        try {
+            return find(id);
+        } catch (BackendUnreachableException e) {
+            return Optional.empty(); // the insert finds it too
+        }
+    }
+
+    private SagaRow insertInTransaction(Statements sql, SagaRow row, boolean readsFirst) throws SQLException {
+        SagaRow stored = sagas.insertInTransaction(sql, row, readsFirst);
         if (stored.start.run().equals(row.start.run())) {
             waits.insert(sql, row.start);
         }

@@ -97,12 +97,14 @@ final class SagaTable {
     }
 
     /**
-     * As {@link #insert}, but a duplicate does not end the open transaction. The first query spares a running saga the
-     * lock on its row. The last one locks, because a plain query may not see a row that was committed meanwhile.
-     * Where the isolation level forbids that, the database ends the transaction with a serialization failure.
+     * As {@link #insert}, but a duplicate does not end the open transaction. The last query locks, because a plain one may
+     * not see a row that was committed meanwhile. Where the isolation level forbids that, the database ends the
+     * transaction with a serialization failure.
+     *
+     * @param readsFirst whether a plain query spares a running saga the lock on its row
      */
-    SagaRow insertInTransaction(Statements sql, SagaRow row) throws SQLException {
-        Optional<SagaRow> first = find(sql, row.id());
+    SagaRow insertInTransaction(Statements sql, SagaRow row, boolean readsFirst) throws SQLException {
+        Optional<SagaRow> first = readsFirst ? find(sql, row.id()) : Optional.empty();
         if (first.isPresent()) {
             return first.get();
         }

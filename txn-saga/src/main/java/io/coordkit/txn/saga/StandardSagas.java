@@ -102,7 +102,7 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     private <I> SagaRun startIn(Connection transaction, Saga<I> definition, String id, I input) throws SQLException {
         SagaRow row = newRow(definitionOf(definition), definition, id, input);
         SagaRow stored = engine.transactions.store(
-                transaction, "The start of saga '" + id + "'", sql -> engine.store.insertInTransaction(sql, row));
+                transaction, "The start of saga '" + id + "'", sql -> engine.store.insertForCaller(sql, row));
         return handle(row, input, stored, null);
     }
 

@@ -25,7 +25,7 @@ public final class FrameworkConnectionTimeout extends LimitedStatements {
 
     private final Duration limitBefore;
     private final SqlExecutor executor;
-    private Optional<Dialect.LateCancel> cancel = Optional.empty();
+    private volatile Optional<Dialect.LateCancel> cancel = Optional.empty();
     private StatementSetting freshReads = StatementSetting.NONE;
 
     /** A cancel must not reach a connection that is back in its pool. The code may have lost another one. */
@@ -57,6 +57,14 @@ public final class FrameworkConnectionTimeout extends LimitedStatements {
         return !limitBefore.isZero();
     }
 
+    /** Call this before the framework commits. */
+    public void beforeCommit() {
+        if (!dialect().mayCancelCommit()) {
+            beginCommit();
+            cancel = Optional.empty();
+        }
+    }
+
     /**
      * If the driver has stopped waiting for a statement, ends that statement on the server where possible.
      *
@@ -82,17 +90,18 @@ public final class FrameworkConnectionTimeout extends LimitedStatements {
     }
 
     private void cancelAfterLoss(Duration age) throws SQLException {
-        if (cancel.isPresent()) {
+        Optional<Dialect.LateCancel> allowed = cancel;
+        if (allowed.isPresent()) {
             executor.once(other -> {
-                cancel.get().run(other, age);
+                allowed.get().run(other, age);
                 return true;
             });
         }
     }
 
     @Override
-    protected void abort(Threads threads) {
-        super.abort(threads);
+    protected void cancelAndClose(Threads threads) {
+        super.cancelAndClose(threads);
         threads.start("coordkit-sql-cancel", () -> {
             try {
                 cancelAfterLoss(Duration.ZERO);

@@ -220,6 +220,7 @@ final class DatabaseChecks {
             }
             case MYSQL -> {
                 XaSuitability.requireOfMySql(sql, name);
+                XaSuitability.risksOfMySql(sql).forEach(risk -> list.warn(risk.problem(), risk.remedy()));
                 recovery();
             }
             case H2 -> XaSuitability.requireOfH2(sql, name);

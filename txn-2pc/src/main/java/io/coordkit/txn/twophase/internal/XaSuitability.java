@@ -7,6 +7,7 @@ import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.WrappedUrls;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 
 /**
@@ -74,6 +75,34 @@ public final class XaSuitability {
                     + without + ". Writes to them would remain after a rollback. Convert them: ALTER TABLE ..."
                     + " ENGINE=InnoDB");
         }
+    }
+
+    /** A setting or version with which two-phase commit works, but can lose or mix up writes. Without full stops. */
+    public record Risk(String problem, String remedy) {}
+
+    /** Returns the risks that a binary log brings. */
+    public static List<Risk> risksOfMySql(Statements sql) throws SQLException {
+        return sql.one(
+                row -> row.getBoolean(1) ? risksOfBinaryLog(row.getString(2), row.getString(3)) : List.of(),
+                "SELECT @@log_bin, VERSION(), @@binlog_format");
+    }
+
+    static List<Risk> risksOfBinaryLog(String version, String format) {
+        List<Risk> risks = new ArrayList<>();
+        if (version.matches("8\\.0\\.[12]?\\d(\\D.*)?")) {
+            risks.add(new Risk(
+                    "MySQL " + version
+                            + " with a binary log can lose a prepared branch in a crash, or disagree with its"
+                            + " replicas about it",
+                    "Upgrade to 8.0.30 or later"));
+        }
+        if ("STATEMENT".equalsIgnoreCase(format)) {
+            risks.add(new Risk(
+                    "With binlog_format=STATEMENT, replicas can deadlock on prepared branches, or apply them in another"
+                            + " order",
+                    "Set binlog_format=ROW"));
+        }
+        return risks;
     }
 
     /** Refuses a server, and an account that is no administrator. */

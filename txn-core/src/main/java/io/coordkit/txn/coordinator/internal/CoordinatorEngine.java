@@ -169,7 +169,8 @@ public final class CoordinatorEngine implements AutoCloseable {
         } catch (ExecutionException | TimeoutException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             log.warn(
-                    "Transaction {}: its only database did not report the outcome. Call outcome(gid) later, or run: {}",
+                    "Transaction {}: its only database did not report the outcome. The coordinator resolves it when the"
+                            + " database answers again. Call outcome(gid) later, or after a restart resolve(gid), or run: {}",
                     gid,
                     TxnCommands.show(gid),
                     cause);

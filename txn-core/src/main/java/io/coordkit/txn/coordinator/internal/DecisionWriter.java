@@ -10,6 +10,8 @@ import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnProposal;
 import io.coordkit.txn.spi.TxnRecord;
 import java.time.Duration;
+import java.util.function.Consumer;
+import java.util.function.Function;
 
 /**
  * Writes a proposed decision to the transaction log, alone or together with the application's local work.
@@ -24,10 +26,12 @@ public interface DecisionWriter<T> {
      *
      * @param facts what the log stores besides the decision, such as the cause of an abort
      * @param left the rest of the transaction's timeout
+     * @param failed gets the failure with which the write ends, even after this call has stopped waiting. Not called if
+     *     the run may have sent its commit in another way
      * @return the entry in the log
      * @throws io.coordkit.txn.TxnException if the log has not answered; the transaction may be decided or not
      */
-    TxnRecord decide(TxnProposal proposal, TxnFacts facts, T value, Duration left);
+    TxnRecord decide(TxnProposal proposal, TxnFacts facts, T value, Duration left, Consumer<Throwable> failed);
 
     /** Whether the branch is asked only after all others have voted yes; see {@link LastResourceCommit}. */
     default boolean votesLast(TxnBranch branch) {
@@ -39,8 +43,16 @@ public interface DecisionWriter<T> {
 
     /** Returns a writer that only writes the decision. */
     static <T> DecisionWriter<T> inLog(CoordinatorRuntime runtime) {
-        return (proposal, facts, value, left) ->
-                runtime.threads().awaitLog(threads -> runtime.log().decideAsync(proposal, facts, threads), left);
+        return (proposal, facts, value, left, failed) -> runtime.threads()
+                .awaitLog(
+                        threads -> runtime.log()
+                                .decideAsync(proposal, facts, threads)
+                                .whenComplete((entry, failure) -> {
+                                    if (failure != null) {
+                                        failed.accept(failure);
+                                    }
+                                }),
+                        left);
     }
 
     /**
@@ -55,17 +67,24 @@ public interface DecisionWriter<T> {
                             + "' cannot decide in a database transaction: its log is not in a database");
         }
         DecisionWriter<T> alone = inLog(runtime);
-        return (proposal, facts, value, left) -> {
+        return (proposal, facts, value, left, failed) -> {
             if (!proposal.decision().isCommit()) {
-                return alone.decide(proposal, facts, value, left);
+                return alone.decide(proposal, facts, value, left, failed);
             }
             TransactionalLog.Work writes = FailedWork.of(work, value);
+            Function<TransactionalLog.Work, TxnRecord> write = own -> {
+                try {
+                    return log.decide(proposal, facts, own);
+                } catch (RuntimeException e) {
+                    failed.accept(e);
+                    throw e;
+                }
+            };
             if (runtime.ownWritesAsCaller()) {
-                return runtime.threads()
-                        .askAsCaller(limit -> log.decide(proposal, facts, new CallerWork(writes, limit)), left);
+                return runtime.threads().askAsCaller(limit -> write.apply(new CallerWork(writes, limit)), left);
             }
             LogContext context = LogContext.here(proposal.gid());
-            return runtime.threads().askLocally(() -> context.call(() -> log.decide(proposal, facts, writes)), left);
+            return runtime.threads().askLocally(() -> context.call(() -> write.apply(writes)), left);
         };
     }
 }

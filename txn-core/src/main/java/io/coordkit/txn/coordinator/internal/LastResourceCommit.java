@@ -10,6 +10,7 @@ import io.coordkit.txn.spi.TxnProposal;
 import io.coordkit.txn.spi.TxnRecord;
 import java.time.Duration;
 import java.util.List;
+import java.util.function.Consumer;
 
 /**
  * Writes the decision of one transaction in the commit of a branch that is in the log's own database. That branch votes
@@ -65,12 +66,12 @@ final class LastResourceCommit<T> implements DecisionWriter<T> {
     }
 
     @Override
-    public TxnRecord decide(TxnProposal proposal, TxnFacts facts, T value, Duration left) {
+    public TxnRecord decide(TxnProposal proposal, TxnFacts facts, T value, Duration left, Consumer<Throwable> failed) {
         if (!proposal.decision().isCommit()) {
             deciding.abandon(); // the abort would wait for the row of a blocked commit, and then lose against it
         }
         return proposal.decision().isCommit() && deciding.hasDecided()
                 ? LogRules.newRecord(proposal)
-                : DecisionWriter.<T>inLog(runtime).decide(proposal, facts, value, left);
+                : DecisionWriter.<T>inLog(runtime).decide(proposal, facts, value, left, failure -> {});
     }
 }

@@ -194,28 +194,48 @@ final class SecondPhases implements TxnOperatorView.Owner {
         List<TxnBranch> others = run.branches().stream()
                 .filter(branch -> !tellsDecided || !isCovered(entry, branch))
                 .toList();
-        CompletableFuture<Boolean> end = new CompletableFuture<>();
         if (others.isEmpty()) {
-            end.complete(true);
-        } else {
-            TxnRecord cancelled = new TxnRecord(
-                    entry.gid(),
-                    TxnState.ABORTING,
-                    entry.state().isCommit() ? "committed without this branch" : entry.reason(),
-                    entry.epoch(),
-                    entry.coordinator(),
-                    run.deadline(),
-                    others);
-            new SecondPhase(
-                            cancelled,
-                            traceparent,
-                            runtime,
-                            UNWATCHED,
-                            () -> end.complete(true),
-                            () -> end.complete(false),
-                            ended -> {})
-                    .start();
+            return CompletableFuture.completedFuture(true);
         }
+        String reason = entry.state().isCommit() ? "committed without this branch" : entry.reason();
+        return cancel(
+                new TxnRecord(
+                        entry.gid(),
+                        TxnState.ABORTING,
+                        reason,
+                        entry.epoch(),
+                        entry.coordinator(),
+                        run.deadline(),
+                        others),
+                traceparent);
+    }
+
+    /** Cancels some branches of a run whose decision is not stored; see {@link LockedLogRollback}. */
+    void rollBackUndecided(TxnProposal run, List<TxnBranch> branches, String traceparent) {
+        var unusedEnd = cancel(
+                new TxnRecord(
+                        run.gid(),
+                        TxnState.ABORTING,
+                        "the log is locked",
+                        1,
+                        run.coordinator(),
+                        run.deadline(),
+                        branches),
+                traceparent);
+    }
+
+    /** Cancels the branches of an entry that is not the one in the log. */
+    private CompletableFuture<Boolean> cancel(TxnRecord cancelled, String traceparent) {
+        CompletableFuture<Boolean> end = new CompletableFuture<>();
+        new SecondPhase(
+                        cancelled,
+                        traceparent,
+                        runtime,
+                        UNWATCHED,
+                        () -> end.complete(true),
+                        () -> end.complete(false),
+                        ended -> {})
+                .start();
         return end;
     }
 

@@ -149,9 +149,16 @@ final class TransactionRunner {
             Phase2Wait wait) {
         String gid = proposal.gid();
         Duration left = began.terms().timeout().minus(runtime.since(began.nanos()));
+        LockedLogRollback ifLocked = new LockedLogRollback(
+                proposal, runtime, own -> phases.rollBackUndecided(proposal, own, facts.traceparent()));
         TxnRecord entry;
         try {
-            entry = writer.decide(proposal, facts, value.ofBody(), left.isNegative() ? Duration.ZERO : left);
+            entry = writer.decide(
+                    proposal,
+                    facts,
+                    value.ofBody(),
+                    left.isNegative() ? Duration.ZERO : left,
+                    ifLocked::decisionFailed);
         } catch (WorkFailedException e) {
             log.warn("Transaction {} is aborted, because its local work failed: {}", gid, String.valueOf(e.getCause()));
             TxnProposal abort = proposal.aborting(FailedWork.reason(e));
@@ -171,10 +178,13 @@ final class TransactionRunner {
                     proposal.decision(),
                     FailureText.of(e),
                     traces.ifDue(e));
-            unknown.resolve(proposal.aborting("the transaction log did not answer in time"), resolved -> {
-                var unusedEnd = phases.start(
-                        resolved, facts.traceparent(), proposal, runtime.nanoTime(), SecondPhases.UNWATCHED);
-            });
+            unknown.resolve(
+                    proposal.aborting("the transaction log did not answer in time"),
+                    ifLocked::abortFailed,
+                    resolved -> {
+                        var unusedEnd = phases.start(
+                                resolved, facts.traceparent(), proposal, runtime.nanoTime(), SecondPhases.UNWATCHED);
+                    });
             return new Outcome.Unknown<>(gid, e);
         }
         if (isWritten(proposal, entry)) {

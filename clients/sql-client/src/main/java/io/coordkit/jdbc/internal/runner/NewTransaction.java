@@ -203,6 +203,9 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     @Override
     public void beforeCommit() throws SQLException {
         local().beforeCommit();
+        if (adopted != null) {
+            adopted.beforeCommit();
+        }
     }
 
     @Override

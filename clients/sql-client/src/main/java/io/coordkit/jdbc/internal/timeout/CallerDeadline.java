@@ -40,7 +40,13 @@ public final class CallerDeadline {
         return System.nanoTime() - end >= 0;
     }
 
+    /** Zero once the deadline has passed. */
+    Duration timeLeft() {
+        return Duration.ofNanos(Math.max(0, end - System.nanoTime()));
+    }
+
     void add(LimitedStatements session) {
+        session.limitBy(this);
         locked(() -> isAborted.put(session, false));
     }
 

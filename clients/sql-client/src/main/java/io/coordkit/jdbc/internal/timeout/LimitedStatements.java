@@ -2,6 +2,7 @@ package io.coordkit.jdbc.internal.timeout;
 
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.pool.RawConnection;
 import java.sql.Connection;
@@ -12,18 +13,32 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Statements that are ended on the server if they take too long, while {@link StatementWatchdog} watches them. A
- * statement that was cancelled fails, also if the server reports success. Only {@link #runForUser} is thread-safe.
+ * statement that was cancelled fails, also if the server reports success.
+ *
+ * <p>If the dialect {@linkplain Dialect#mayCancelCommit forbids it}, a statement that may commit is never ended on the
+ * server. Its connection is not aborted either, because MariaDB's driver would send {@code KILL}. Only the connection's
+ * own timeout ends such a call. Only {@link #runForUser} is thread-safe.
  */
 public class LimitedStatements extends Statements {
+    private static final String ADVICE = "Look for locked rows, a missing standby, or a network failure";
+
     private final Duration answerLimit;
     private final Queue<RunningCall> running = new ConcurrentLinkedQueue<>();
     private Duration timeLeft;
     private BooleanSupplier isAbandoned = () -> false;
+    private boolean isQuery;
+    private volatile @Nullable CallerDeadline deadline;
+
+    /** Held during an abort, so that no commit begins meanwhile. Guards {@link #isCommitting}. */
+    private final ReentrantLock aborting = new ReentrantLock();
+
+    private boolean isCommitting;
 
     /** @param answerLimit how long the connection waits for an answer */
     protected LimitedStatements(Connection connection, Dialect dialect, Duration answerLimit) {
@@ -34,14 +49,75 @@ public class LimitedStatements extends Statements {
 
     @Override
     protected <T> T run(@Nullable Statement statement, Call<T> call) throws SQLException {
-        T result = limited(
-                new RunningCall(this, statement, answerLimit, timeLeft, isAbandoned),
-                call,
-                "Look for locked rows, a missing standby, or a network failure");
+        RunningCall mine = new RunningCall(this, statement, answerLimit, timeLeft, isAbandoned);
+        boolean mayCommit = statement == null || (!isQuery && mayBeOutsideTransaction());
+        T result = mayCommit && !dialect().mayCancelCommit() ? uncancelled(mine, call) : limited(mine, call, ADVICE);
         if (!dialect().isConfirmed(() -> statement == null ? connection().getWarnings() : statement.getWarnings())) {
             throw new SQLTimeoutException("The commit was cancelled while it waited for a standby. It may stand");
         }
         return result;
+    }
+
+    @Override
+    protected final <T> T query(Statement statement, Call<T> call) throws SQLException {
+        isQuery = true;
+        try {
+            return run(statement, call);
+        } finally {
+            isQuery = false;
+        }
+    }
+
+    /** Whether the next statement may commit by itself. */
+    protected boolean mayBeOutsideTransaction() {
+        return commitsEachStatement();
+    }
+
+    private <T> T uncancelled(RunningCall mine, Call<T> call) throws SQLException {
+        beginCommit();
+        try {
+            return call.run();
+        } catch (SQLException e) {
+            throw mine.isOverdue() && SqlFailureKind.of(e) == SqlFailureKind.LOST_CONNECTION
+                    ? new SQLTimeoutException(
+                            "no answer within " + answerLimit.toMillis() + " ms, so the connection was closed, with an"
+                                    + " unknown result. " + ADVICE,
+                            e.getSQLState(),
+                            e)
+                    : e;
+        } finally {
+            endCommit();
+        }
+    }
+
+    /** Protects the following calls from {@link #abort}. They wait for an answer only until the caller's deadline. */
+    protected final void beginCommit() {
+        markCommitting(true);
+        CallerDeadline ofCaller = deadline;
+        if (ofCaller != null && ofCaller.timeLeft().compareTo(answerLimit) < 0) {
+            tryToWaitForAnswers(ofCaller.timeLeft().plusMillis(10)); // never zero, and never before the deadline
+        }
+    }
+
+    private void endCommit() {
+        markCommitting(false);
+        if (deadline != null) {
+            tryToWaitForAnswers(answerLimit);
+        }
+    }
+
+    private void markCommitting(boolean isNow) {
+        aborting.lock();
+        try {
+            isCommitting = isNow;
+        } finally {
+            aborting.unlock();
+        }
+    }
+
+    /** Called by the deadline that applies to this session. */
+    final void limitBy(CallerDeadline ofCaller) {
+        deadline = ofCaller;
     }
 
     /** As {@link #execute}, but the statement is also ended on the server after the given time. */
@@ -85,11 +161,15 @@ public class LimitedStatements extends Statements {
         try {
             return call.run();
         } finally {
-            try {
-                waitForAnswers(answerLimit);
-            } catch (SQLException e) {
-                notRestored(e);
-            }
+            tryToWaitForAnswers(answerLimit);
+        }
+    }
+
+    private void tryToWaitForAnswers(Duration limit) {
+        try {
+            waitForAnswers(limit);
+        } catch (SQLException | RuntimeException e) { // drivers throw both for a lost connection
+            notRestored(e);
         }
     }
 
@@ -149,7 +229,18 @@ public class LimitedStatements extends Statements {
     }
 
     /** Ends the running statement on the server, and closes the connection. Any thread may call this. */
-    protected void abort(Threads threads) {
+    final void abort(Threads threads) {
+        aborting.lock();
+        try {
+            if (!isCommitting) {
+                cancelAndClose(threads);
+            }
+        } finally {
+            aborting.unlock();
+        }
+    }
+
+    protected void cancelAndClose(Threads threads) {
         RunningCall call = running.poll();
         if (call != null) {
             threads.start("coordkit-sql-cancel", call::cancel);

@@ -104,6 +104,7 @@ public final class XaConnector {
     }
 
     private XaSession forOwnStatements(XaSession session) throws SQLException {
+        session.runsNoBranches();
         if (!ownWrites.equals(StatementSetting.NONE)) {
             session.execute(ownWrites.set());
         }

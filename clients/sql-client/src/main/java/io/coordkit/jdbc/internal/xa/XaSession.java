@@ -27,6 +27,7 @@ public final class XaSession extends LimitedStatements implements AutoCloseable 
     private final int answerMillis;
     private final boolean sourceHasLimit;
     private volatile boolean isBroken;
+    private volatile boolean runsBranches = true;
 
     private XaSession(
             XAConnection physical,
@@ -71,6 +72,16 @@ public final class XaSession extends LimitedStatements implements AutoCloseable 
 
     public XAResource xa() {
         return xa;
+    }
+
+    /** Declares that this connection runs no branches, so that each statement commits by itself. */
+    void runsNoBranches() {
+        runsBranches = false;
+    }
+
+    @Override
+    protected boolean mayBeOutsideTransaction() {
+        return !runsBranches;
     }
 
     /** Whether the data source itself limits the wait for an answer. */

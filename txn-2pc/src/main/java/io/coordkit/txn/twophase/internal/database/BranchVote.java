@@ -47,6 +47,14 @@ record BranchVote(
         return plan != null && connection.checkedPrepare() != null && !readOnly;
     }
 
+    /** Whether the branch must write a {@link MarkerRow} before its XA end. */
+    boolean needsMarker() {
+        return plan != null
+                && plan.keepsLocks()
+                && !readOnly
+                && connection.server().detachesBranches();
+    }
+
     boolean decides() {
         return plan != null && plan.decision() != null;
     }

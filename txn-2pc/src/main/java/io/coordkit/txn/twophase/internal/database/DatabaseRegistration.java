@@ -3,6 +3,7 @@ package io.coordkit.txn.twophase.internal.database;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.assembly.PartContext;
+import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.internal.sql.TableState;
@@ -48,6 +49,7 @@ final class DatabaseRegistration {
             XaServer server,
             TableCatalog tables,
             ResourceName name,
+            MarkerRow marker,
             String owner,
             boolean isNew,
             boolean isSerializable) {}
@@ -139,6 +141,10 @@ final class DatabaseRegistration {
         return facts().owner();
     }
 
+    MarkerRow marker() {
+        return facts().marker();
+    }
+
     ResourceName names() {
         return facts().name();
     }
@@ -193,15 +199,22 @@ final class DatabaseRegistration {
         XaServer server = XaServer.of(session, database);
         server.check(session, database.name());
         TableCatalog tables = TableCatalog.of(session, schema);
-        ResourceName name = ResourceName.in(
-                session, server, table(tables, session, ResourceName.TABLE).table(), user);
+        QualifiedTable names = table(tables, session, ResourceName.TABLE).table();
+        ResourceName name = ResourceName.in(session, server, names, user);
         boolean isNew = name.claim(session, database.name());
         String owner = name.owner(session);
         requireRecovery(server, session);
         if (server.isBehindPooler(session)) {
             warnOfPooler();
         }
-        return new Facts(server, tables, name, owner, isNew, isolation == Connection.TRANSACTION_SERIALIZABLE);
+        return new Facts(
+                server,
+                tables,
+                name,
+                new MarkerRow(database.name(), names),
+                owner,
+                isNew,
+                isolation == Connection.TRANSACTION_SERIALIZABLE);
     }
 
     /** The size of the pooler's pool is known only to its administrators, so it cannot be checked here. */

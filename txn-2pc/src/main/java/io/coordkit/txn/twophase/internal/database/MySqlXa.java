@@ -17,6 +17,8 @@ import java.util.regex.Pattern;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Handles XA on MySQL and MariaDB.
@@ -34,6 +36,7 @@ import org.jspecify.annotations.Nullable;
  * since.
  */
 final class MySqlXa implements XaServer {
+    private static final Logger log = LoggerFactory.getLogger(MySqlXa.class);
     private static final String SCHEMA = "IF(@@lower_case_table_names = 0, SCHEMA(), LOWER(SCHEMA()))";
 
     private static final String LOCK_PREFIX = "ck2p ";
@@ -59,6 +62,8 @@ final class MySqlXa implements XaServer {
     @Override
     public void check(Statements sql, String resource) throws SQLException {
         XaSuitability.requireOfMySql(sql, resource);
+        XaSuitability.risksOfMySql(sql)
+                .forEach(risk -> log.warn("Database '{}': {}. {}", resource, risk.problem(), risk.remedy()));
     }
 
     /** The URL may spell the name with other upper-case and lower-case letters, or have none. */
@@ -112,6 +117,11 @@ final class MySqlXa implements XaServer {
             return "NONE";
         }
         return isMariaDb ? '`' + role.replace("`", "``") + '`' : role;
+    }
+
+    @Override
+    public boolean detachesBranches() {
+        return !isMariaDb;
     }
 
     @Override
@@ -196,7 +206,13 @@ final class MySqlXa implements XaServer {
 
     @Override
     public boolean endHolder(Statements sql, BranchXid xid) throws SQLException {
-        return kill(sql, xid.connection(), LOCK_PREFIX + xid.connection());
+        return (sql.dialect().mayCancelCommit() || !runsXaStatement(sql, xid.connection()))
+                && kill(sql, xid.connection(), LOCK_PREFIX + xid.connection());
+    }
+
+    private static boolean runsXaStatement(Statements sql, long number) throws SQLException {
+        String running = "SELECT 1 FROM information_schema.processlist WHERE id = ? AND info LIKE 'XA %'";
+        return sql.first(row -> true, running, number).isPresent();
     }
 
     /**

@@ -84,7 +84,7 @@ final class OpenBranches {
             throws XAException, SQLException {
         try {
             BranchXid xid = naming.name(connection.number()).ownedBy(registration.owner());
-            XaBranch branch = XaBranch.begin(connection, xid, prepared, readOnly, timeLeft);
+            XaBranch branch = XaBranch.begin(connection, xid, prepared, registration.marker(), readOnly, timeLeft);
             open.put(Key.of(branch), branch);
             return branch;
         } catch (RuntimeException e) {
@@ -182,7 +182,7 @@ final class OpenBranches {
     void discard(XaBranch branch) {
         if (open.remove(Key.of(branch), branch)) {
             branch.revoke();
-            if (branch.isUnprepared()) {
+            if (branch.mayBeEndedOnServer()) {
                 endOnServer(branch);
             }
             pool.discard(branch.connection());

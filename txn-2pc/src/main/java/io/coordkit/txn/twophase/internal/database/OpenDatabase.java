@@ -13,9 +13,9 @@ import io.coordkit.jdbc.internal.xa.ControlConnections;
 import io.coordkit.jdbc.internal.xa.XaConnector;
 import io.coordkit.jdbc.internal.xa.XaPool;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.coordinator.internal.OwnDatabase;
 import io.coordkit.txn.internal.CallFailedException;
 import io.coordkit.txn.spi.BranchCall;
-import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.twophase.XaDatabase;
@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  * A database that one coordinator or participant uses. Begins branches there, prepares them, and commits or rolls them
  * back. Also completes branches that other processes began, and branches whose connection is lost. Thread-safe.
  */
-public final class OpenDatabase implements BranchEndpoint {
+public final class OpenDatabase implements OwnDatabase {
     private static final Logger log = LoggerFactory.getLogger(OpenDatabase.class);
     private static final int QUEUE = 100_000;
     private static final Duration BEYOND_ALL_LIMITS = Duration.ofDays(1);

@@ -29,7 +29,7 @@ final class ReadOnlyFlags {
 
     /** The SQL expression for all flags. It is a text, because newer versions of MariaDB have several read-only modes. */
     static String expression(boolean isMariaDb) {
-        return "CONCAT_WS(' ', @@read_only" + (isMariaDb ? "" : ", @@super_read_only") + ")";
+        return "CONCAT_WS(' ', @@read_only, @@innodb_read_only" + (isMariaDb ? "" : ", @@super_read_only") + ")";
     }
 
     /** Call this before a branch begins. Takes a round trip only if a flag was set, because it may be clear by now. */

@@ -135,15 +135,7 @@ public final class ResourceName {
 
     /** Whether this account may write, which an administrator may even on a read-only MySQL. Locks and changes no row. */
     boolean acceptsWrites(Statements sql) throws SQLException {
-        try {
-            sql.list(row -> true, "SELECT 1 FROM " + table + " WHERE 1 = 0 FOR UPDATE");
-            return true;
-        } catch (SQLException e) {
-            if (SqlFailureKind.of(e).isForbidden()) {
-                return false;
-            }
-            throw e;
-        }
+        return sql.dialect().acceptsWrites(sql, table);
     }
 
     /** The name that is stored under a key, and whether it is new. */

@@ -14,23 +14,26 @@ import org.jspecify.annotations.Nullable;
  *     answer only until the transaction's timeout or an interrupt. Null to use a thread of the database
  * @param decision returns the insert of the decision, if the branch commits with it instead of preparing; otherwise null
  * @param isAbandoned whether the caller has stopped waiting for a call on another thread, which is then cancelled
+ * @param keepsLocks whether work outside the coordinator's databases follows the body, and may rely on the branch's locks
  */
 public record VotePlan(
         Supplier<Duration> timeLeft,
         @Nullable Thread voter,
         @Nullable Supplier<RowUpdate> decision,
-        BooleanSupplier isAbandoned) {
-    public static VotePlan prepare(Supplier<Duration> timeLeft) {
-        return new VotePlan(timeLeft, null, null, () -> false);
+        BooleanSupplier isAbandoned,
+        boolean keepsLocks) {
+    public static VotePlan prepare(Supplier<Duration> timeLeft, boolean keepsLocks) {
+        return new VotePlan(timeLeft, null, null, () -> false, keepsLocks);
     }
 
+    /** For the only other branch beside one that decides. */
     public static VotePlan prepareOnThisThread(Supplier<Duration> timeLeft) {
-        return new VotePlan(timeLeft, Thread.currentThread(), null, () -> false);
+        return new VotePlan(timeLeft, Thread.currentThread(), null, () -> false, false);
     }
 
     /** The branch prepares after all if the server rejects the insert. */
     public static VotePlan decideOnThisThread(
             Supplier<Duration> timeLeft, Supplier<RowUpdate> insert, BooleanSupplier isAbandoned) {
-        return new VotePlan(timeLeft, Thread.currentThread(), insert, isAbandoned);
+        return new VotePlan(timeLeft, Thread.currentThread(), insert, isAbandoned, false);
     }
 }

@@ -35,6 +35,7 @@ public final class XaBranch {
     private final SessionWatch watch;
     private final CommitBlocker blocker;
     private final RestrictedConnection lent;
+    private final MarkerRow marker;
 
     /** Held during each XA call. */
     private final ReentrantLock lock = new ReentrantLock();
@@ -43,6 +44,9 @@ public final class XaBranch {
     private volatile BranchVote vote;
 
     private final AtomicReference<State> state = new AtomicReference<>(State.ACTIVE);
+
+    /** Whether a prepare or a one-phase commit has been sent. */
+    private volatile boolean hasSentVote;
 
     private enum State {
         ACTIVE,
@@ -75,13 +79,19 @@ public final class XaBranch {
     }
 
     private XaBranch(
-            PooledXa connection, BranchXid xid, PreparedBranches prepared, boolean readOnly, Duration timeLeft) {
+            PooledXa connection,
+            BranchXid xid,
+            PreparedBranches prepared,
+            MarkerRow marker,
+            boolean readOnly,
+            Duration timeLeft) {
         this.connection = connection;
         this.xid = xid;
         this.payload = xid.payload();
         this.timeLeftAtBegin = timeLeft;
         this.server = connection.server();
         this.readOnly = readOnly;
+        this.marker = marker;
         this.vote = new BranchVote(connection, xid, readOnly, prepared, null);
         this.watch = new SessionWatch(connection.forBody(), server);
         this.blocker = new CommitBlocker(watch.connection(), xid.gid(), inDoubt -> {});
@@ -94,10 +104,15 @@ public final class XaBranch {
      * @param readOnly whether the branch should only read; it then ends with its vote, unless it has changed something
      */
     static XaBranch begin(
-            PooledXa connection, BranchXid xid, PreparedBranches prepared, boolean readOnly, Duration timeLeft)
+            PooledXa connection,
+            BranchXid xid,
+            PreparedBranches prepared,
+            MarkerRow marker,
+            boolean readOnly,
+            Duration timeLeft)
             throws XAException, SQLException {
         connection.session().within(timeLeft, () -> connection.server().start(connection, xid, readOnly));
-        return new XaBranch(connection, xid, prepared, readOnly, timeLeft);
+        return new XaBranch(connection, xid, prepared, marker, readOnly, timeLeft);
     }
 
     public boolean isReadOnly() {
@@ -243,11 +258,22 @@ public final class XaBranch {
         try {
             requireConnection();
             if (isActive()) {
+                if (vote.needsMarker()) {
+                    writeMarker();
+                }
                 guarded(() -> connection.xa().end(xid, XAResource.TMSUCCESS));
                 leaveActive(State.IDLE);
             }
         } finally {
             lock.unlock();
+        }
+    }
+
+    private void writeMarker() throws XAException {
+        try {
+            marker.write(connection.session());
+        } catch (SQLException | RuntimeException e) { // drivers throw both
+            throw rolledBack("it cannot keep its locks: " + e.getMessage(), e);
         }
     }
 
@@ -284,6 +310,7 @@ public final class XaBranch {
             }
             if (state.get() != State.PREPARED && !isOver()) {
                 end();
+                hasSentVote = true;
                 guarded(() -> state.set(
                         switch (vote.cast()) {
                             case PREPARED -> State.PREPARED;
@@ -332,6 +359,7 @@ public final class XaBranch {
         acquire();
         try {
             end();
+            hasSentVote = true;
             guarded(() -> connection.xa().commit(xid, true));
             state.set(State.ENDED);
         } finally {
@@ -383,9 +411,13 @@ public final class XaBranch {
         try {
             blocker.requireWhole(check);
         } catch (SQLException e) {
-            int code = XaErrors.isConflict(e) ? XAException.XA_RBDEADLOCK : XAException.XA_RBROLLBACK;
-            throw failure(code, String.valueOf(e.getMessage()), e);
+            throw rolledBack(String.valueOf(e.getMessage()), e);
         }
+    }
+
+    private static XAException rolledBack(String message, Exception cause) {
+        return failure(
+                XaErrors.isConflict(cause) ? XAException.XA_RBDEADLOCK : XAException.XA_RBROLLBACK, message, cause);
     }
 
     /**
@@ -413,11 +445,13 @@ public final class XaBranch {
     }
 
     /**
-     * Whether the branch is begun and not prepared yet. The server then rolls it back as soon as it notices that the
-     * connection is closed.
+     * Whether the server should be told to end the branch's connection, so that it frees the locks at once. True until the
+     * branch is prepared, unless that could cut short a vote's wait for the replica.
      */
-    boolean isUnprepared() {
-        return isActive() || state.get() == State.IDLE;
+    boolean mayBeEndedOnServer() {
+        return isActive()
+                || (state.get() == State.IDLE
+                        && (!hasSentVote || connection.session().dialect().mayCancelCommit()));
     }
 
     /**

@@ -62,6 +62,14 @@ public interface XaServer {
         return open(session);
     }
 
+    /**
+     * Whether the server is MySQL, which detaches a prepared branch from its connection. It drops the locks of a branch
+     * that has changed nothing, and also lists a one-phase commit as prepared while that waits for a replica.
+     */
+    default boolean detachesBranches() {
+        return false;
+    }
+
     /** Whether the server may continue a statement, and keep its locks, after the connection was closed. */
     boolean runsOnAfterClose();
 
@@ -154,7 +162,7 @@ public interface XaServer {
      * Makes the server end the connection that holds a prepared branch. Ends it only if it is still the connection on
      * which the branch began.
      *
-     * @return false if that connection does not exist any more
+     * @return false if that connection does not exist any more, or must be left to finish a commit
      */
     boolean endHolder(Statements sql, BranchXid xid) throws SQLException;
 

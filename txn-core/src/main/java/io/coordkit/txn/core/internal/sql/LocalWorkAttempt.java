@@ -32,6 +32,7 @@ public final class LocalWorkAttempt implements UserCodeRunner.Work<TxnRecord> {
     /** True while the work or its listeners run. After a failure in that time, nothing is committed. */
     private boolean isWorking;
 
+    private boolean isInserted;
     private boolean isTooLate;
 
     public LocalWorkAttempt(
@@ -64,6 +65,9 @@ public final class LocalWorkAttempt implements UserCodeRunner.Work<TxnRecord> {
                 if (failure == SqlFailureKind.READ_ONLY) { // the database's fault, and not that of the work
                     throw SqlFailureKind.cause(e).orElseThrow();
                 }
+                throw new WorkFailedException(commit.gid(), e);
+            }
+            if (!isInserted && caller != null && caller.isOverdue()) { // no commit was sent
                 throw new WorkFailedException(commit.gid(), e);
             }
             if (!isTooLate && failure != SqlFailureKind.DUPLICATE_KEY) {
@@ -100,7 +104,8 @@ public final class LocalWorkAttempt implements UserCodeRunner.Work<TxnRecord> {
         local.last(() -> {
             local.requireCommittable();
             isWorking = false;
-            isTooLate = !table.insertAfterWork(local.sql(), mine, facts);
+            isInserted = table.insertAfterWork(local.sql(), mine, facts);
+            isTooLate = !isInserted;
             if (isTooLate) {
                 throw new SQLException("Transaction '" + commit.gid() + "' has passed its deadline");
             }

@@ -8,19 +8,25 @@ import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.jdbc.internal.pool.ConnectionUse;
+import io.coordkit.jdbc.internal.pool.NoConnectionException;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.jdbc.internal.search.CallerConnections;
 import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.spi.TransactionalLog;
+import io.coordkit.txn.spi.TransactionalLog.WorkFailedException;
+import io.coordkit.txn.spi.TxnProposal;
+import io.coordkit.txn.spi.TxnRecord;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashSet;
 import java.util.Set;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,6 +37,7 @@ public final class LogDatabase {
     /** How many own writes run at the same time. They must leave connections for decisions and renewals. */
     public static final int OWN_WRITES = 16;
 
+    private static final int CALLS_WHILE_LOCKED = 6;
     private static final SqlRetryPolicy AFTER_CONFLICT =
             after(each -> each.isContention() || each == SqlFailureKind.DUPLICATE_KEY);
     private static final SqlRetryPolicy UNLESS_LOCKED = after(SqlFailureKind.DUPLICATE_KEY::equals);
@@ -72,6 +79,35 @@ public final class LogDatabase {
     /** As {@link #ask}, but a conflict with another transaction ends the call. */
     public <T> T askUnlessLocked(String what, SqlExecutor.Work<T> call) {
         return answer(what, () -> statements.call(UNLESS_LOCKED, call));
+    }
+
+    /**
+     * Whether this failure of a call proves that it has stored nothing. A call repeats only such attempts, so its last
+     * failure speaks for all.
+     */
+    public static boolean hasStoredNothing(Throwable failure) {
+        SqlFailureKind kind = SqlFailureKind.of(failure);
+        return kind.isContention()
+                || SqlFailureKind.cause(failure).orElse(null) instanceof NoConnectionException
+                || Stream.concat(Stream.of(failure), Stream.of(failure.getSuppressed()))
+                        .anyMatch(WorkFailedException.class::isInstance);
+    }
+
+    /** Repeats the write of a commit while the table is locked: until the deadline, and for about a minute at most. */
+    public static TxnRecord whileLocked(TxnProposal proposal, Supplier<TxnRecord> write) {
+        for (int call = 1; ; call++) {
+            try {
+                return write.get();
+            } catch (TxnException e) {
+                boolean isWorthIt = call < CALLS_WHILE_LOCKED
+                        && proposal.decision().isCommit()
+                        && Instant.now().isBefore(proposal.deadline())
+                        && !Thread.currentThread().isInterrupted();
+                if (!isWorthIt || SqlFailureKind.of(e) != SqlFailureKind.LOCK_TIMEOUT) {
+                    throw e;
+                }
+            }
+        }
     }
 
     /** Runs statements without repeats, and throws their failure as it is. */

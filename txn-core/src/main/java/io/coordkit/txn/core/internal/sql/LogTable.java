@@ -69,8 +69,10 @@ public final class LogTable {
         return insertInto() + " SELECT " + row(time) + " FROM (SELECT 1 AS n) one_row WHERE ? > " + time;
     }
 
+    /** A dump may lock this table, and then wait for a prepared branch, which waits for its decision. */
     private String insertInto() {
-        return "INSERT INTO " + table + " (decided_ms, gid, format, state, epoch, coordinator, reason, deadline_ms,"
+        return dialect.insertUnlessTableLocked() + " INTO " + table
+                + " (decided_ms, gid, format, state, epoch, coordinator, reason, deadline_ms,"
                 + " attention, note, branches" + (hasFacts ? ", " + LogRow.FACTS : "") + ")";
     }
 
@@ -104,6 +106,12 @@ public final class LogTable {
             arguments.addAll(values(commits.get(i), facts.get(i)));
         }
         return session.waitingAtMost(SHARED_WAIT, () -> session.update(statement.toString(), arguments));
+    }
+
+    /** Whether {@link #insertAll} has failed because a gid is decided, or because a deadline has passed. */
+    static boolean hasRejectedAll(Exception failure) {
+        return SqlFailureKind.of(failure) == SqlFailureKind.DUPLICATE_KEY
+                || (failure instanceof SQLException sql && "21000".equals(sql.getSQLState())); // more than one row
     }
 
     private List<@Nullable Object> values(TxnRecord entry, TxnFacts facts) {
@@ -203,10 +211,20 @@ public final class LogTable {
     public int finish(Statements sql, List<String> gids) throws SQLException {
         // Sorted, so that two coordinators lock the same rows in the same order.
         // Without "+ 0", the database prefers the index on the state, and reads all unfinished transactions.
-        return sql.update(
+        int finished = sql.update(
                 "UPDATE " + table + " SET state = state + 2 WHERE gid IN (" + Statements.marks(gids)
                         + ") AND state + 0 IN (1, 2)",
                 gids.stream().sorted().toList());
+        return replicatedIfNone(sql, gids, finished);
+    }
+
+    /** An update that changes no row waits for no standby, although it may have found its own cancelled attempt. */
+    private int replicatedIfNone(Statements sql, List<String> gids, int changed) throws SQLException {
+        if (changed == 0 && !dialect.onceReplicated().isEmpty()) {
+            String rows = "SELECT 1 FROM " + table + " WHERE gid IN (" + Statements.marks(gids) + ")";
+            sql.list(row -> true, rows + dialect.onceReplicated(), gids);
+        }
+        return changed;
     }
 
     private String select(String columns) {
@@ -276,7 +294,7 @@ public final class LogTable {
 
     private int changeUnfinished(Statements sql, String change, String gid, String note) throws SQLException {
         String update = "UPDATE " + table + " SET " + change + ", note = ? WHERE gid = ? AND state IN (1, 2)";
-        return sql.update(update, note, gid);
+        return replicatedIfNone(sql, List.of(gid), sql.update(update, note, gid));
     }
 
     public int purge(Statements sql, Duration retention, int limit) throws SQLException {

@@ -1,5 +1,7 @@
 package io.coordkit.txn.core.internal.sql;
 
+import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.BranchCodec;
 import io.coordkit.txn.core.internal.CallGroups;
 import io.coordkit.txn.core.internal.LogRules;
@@ -15,6 +17,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiFunction;
+import java.util.function.UnaryOperator;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +37,25 @@ public final class SharedDecisions {
     private static final Logger log = LoggerFactory.getLogger(SharedDecisions.class);
 
     private record Decision(
-            TxnProposal proposal, TxnFacts facts, Executor threads, CompletableFuture<TxnRecord> answer) {}
+            TxnProposal proposal, TxnFacts facts, Executor threads, CompletableFuture<TxnRecord> answer) {
+        /** Returns a decision that reports this failure in place of a later one, because it may have been stored. */
+        Decision inDoubtAfter(Exception lost) {
+            CompletableFuture<TxnRecord> later = new CompletableFuture<>();
+            var unused = later.whenComplete((entry, failure) -> {
+                if (failure == null) {
+                    answer.complete(entry);
+                    return;
+                }
+                TxnException unknown = new TxnException(
+                        "The transaction log did not answer the request: decision of '" + proposal.gid()
+                                + "', together with others. Cause: " + SqlFailureKind.reason(lost),
+                        lost);
+                unknown.addSuppressed(failure);
+                answer.completeExceptionally(LogDatabase.hasStoredNothing(failure) ? unknown : failure);
+            });
+            return new Decision(proposal, facts, threads, later);
+        }
+    }
 
     private final LogDatabase database;
     private final LogTable table;
@@ -93,14 +114,18 @@ public final class SharedDecisions {
             writeAlone(group.get(0));
             return;
         }
+        UnaryOperator<Decision> again = UnaryOperator.identity();
         try {
             writeAll(group.stream()
                     .sorted(Comparator.comparing(each -> each.proposal().gid()))
                     .toList());
         } catch (SQLException | RuntimeException e) { // drivers throw both
             log.debug("{} decisions could not be written together, so each is written alone", group.size(), e);
+            if (!LogTable.hasRejectedAll(e) && !LogDatabase.hasStoredNothing(e)) {
+                again = each -> each.inDoubtAfter(e);
+            }
         } finally {
-            group.stream().filter(each -> !each.answer().isDone()).forEach(this::startAlone);
+            group.stream().filter(each -> !each.answer().isDone()).map(again).forEach(this::startAlone);
         }
     }
 
