@@ -182,7 +182,7 @@ class SqlFenceTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"INT", "DOUBLE"})
+    @ValueSource(strings = {"INT", "INT UNSIGNED", "DOUBLE", "DECIMAL(18)", "TINYINT(1)"})
     void columnThatCannotHoldTokens_isRefused(String type) throws SQLException {
         try (Connection connection = connect(false, type);
                 Statement statement = connection.createStatement()) {
@@ -195,6 +195,29 @@ class SqlFenceTest {
             statement.execute("ALTER TABLE stock MODIFY fence_token BIGINT DEFAULT 0 NOT NULL");
             assertThat(fence.enter(connection, "4711", hold(TOKEN))).isTrue();
             assertThat(fence.enter(connection, "4711", hold(TOKEN - 1))).isFalse();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"BIGINT UNSIGNED", "DECIMAL(19)"})
+    void otherWideColumns_areAccepted(String type) throws SQLException {
+        try (Connection connection = connect(false, type)) {
+            assertThat(new SqlFence("stock", "sku", 0).enter(connection, "4711", hold(TOKEN)))
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void uuidAgainstSixteenBytes_namesTheCause_butOtherKeysWork() throws SQLException {
+        try (Connection connection = connect(false, "BIGINT")) {
+            run(connection, "ALTER TABLE stock MODIFY sku BINARY(16); UPDATE stock SET sku = 'sixteen-letters!'");
+            SqlFence fence = new SqlFence("stock", "sku", 0);
+
+            assertThatThrownBy(() -> fence.enter(connection, "00000000-0000-0000-0000-000000004711", hold(TOKEN)))
+                    .isInstanceOf(ConfigurationException.class)
+                    .hasMessageContainingAll("sku", "16 bytes", "UUID");
+            assertThat(fence.enter(connection, "absent", hold(TOKEN))).isFalse();
+            assertThat(fence.enter(connection, "sixteen-letters!", hold(TOKEN))).isTrue();
         }
     }
 }

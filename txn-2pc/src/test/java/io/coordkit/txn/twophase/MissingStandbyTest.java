@@ -15,13 +15,18 @@ import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnState;
+import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.spi.TxnLog;
+import io.coordkit.txn.spi.TxnProposal;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -29,6 +34,7 @@ import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /**
  * PostgreSQL waits for a standby that is down, and each such wait is cancelled. The server then reports success and shows
@@ -117,5 +123,20 @@ class MissingStandbyTest {
         assertThat(call(participant, "prepared", Operation.CONFIRM)).isEqualTo(new BranchReply.Done());
         assertThat(call(participant, "later", Operation.CONFIRM)).isEqualTo(new BranchReply.Done());
         assertThat(shop.items()).containsExactly("alone", "later", "prepared");
+    }
+
+    @Test
+    void aRepeatedEndOfATransaction_waitsForTheStandby_althoughItChangesNothing() {
+        PGSimpleDataSource database = new PGSimpleDataSource();
+        database.setUrl(shop.url());
+        try (TxnLog log = SqlTxnLog.using(database)) {
+            log.decide(new TxnProposal("order", Decision.COMMIT, log.now().plus(MAX_WAIT), "first/1", List.of()));
+            loseStandby();
+
+            for (int attempt = 1; attempt <= 2; attempt++) {
+                assertThatThrownBy(() -> log.finish(List.of("order"))).hasMessageContaining("standby");
+            }
+            waitFor("");
+        }
     }
 }

@@ -2,6 +2,7 @@ package io.coordkit.txn.twophase;
 
 import static net.bytebuddy.matcher.ElementMatchers.any;
 import static net.bytebuddy.matcher.ElementMatchers.isDeclaredBy;
+import static net.bytebuddy.matcher.ElementMatchers.isPackagePrivate;
 import static net.bytebuddy.matcher.ElementMatchers.named;
 import static net.bytebuddy.matcher.ElementMatchers.takesArguments;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -18,6 +19,7 @@ import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.twophase.internal.database.BranchName;
+import io.coordkit.txn.twophase.internal.database.XaBranch;
 import java.lang.reflect.Method;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -302,7 +304,23 @@ public class MistakesTest {
             mistake(
                     "loads a stored value before its commit is visible",
                     "X62",
-                    in("coordinator.internal.Phase2Wait", named("awaitFinishedInLog"), FixedValue.value(true))));
+                    in("coordinator.internal.Phase2Wait", named("awaitFinishedInLog"), FixedValue.value(true))),
+            mistake(
+                    "ends a branch that has only locked with its vote",
+                    "X63",
+                    in(
+                            "twophase.internal.database.OpenBranches",
+                            named("begin").and(takesArguments(4)).and(isPackagePrivate()),
+                            Always.class),
+                    in("twophase.internal.database.H2Xa", named("hasChanged"), FixedValue.value(false))),
+            onMariaDb(
+                    "reads before the body",
+                    "X64",
+                    in("twophase.internal.database.XaBranch", named("begin"), ReadsFirst.class)),
+            mistake(
+                    "leaves an unknown outcome to the caller",
+                    "X65",
+                    in("twophase.UnknownOnePhaseOutcomes", named("add"), StubMethod.INSTANCE)));
 
     private static Mistake mistake(String what, String rules, MutantLoader.Change... changes) {
         return mistake(what, H2TwoPhaseTest.class, rules, changes);
@@ -350,6 +368,14 @@ public class MistakesTest {
         @SuppressWarnings("UnusedVariable") // it is written
         static void enter(@Advice.Argument(value = 1, readOnly = false) boolean commit) {
             commit = false;
+        }
+    }
+
+    /** Starts the snapshot of each new branch. */
+    static final class ReadsFirst {
+        @Advice.OnMethodExit
+        static void exit(@Advice.Return XaBranch branch) throws SQLException {
+            branch.session().execute("SELECT * FROM coordkit_xa_resource");
         }
     }
 

@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mysql.cj.jdbc.MysqlXADataSource;
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.sql.Statements;
 import io.coordkit.testkit.server.MySqlServer;
 import io.coordkit.testkit.server.Servers;
+import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.twophase.internal.database.BranchXid;
 import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.sql.Connection;
@@ -89,6 +91,29 @@ class MySqlTwoPhaseTest extends TwoPhaseContract {
                     .hasMessageContainingAll("'shop'", "GRANT XA_RECOVER_ADMIN ON *.*");
             execute(root, "GRANT XA_RECOVER_ADMIN ON *.* TO blind");
             OpenDatabase.open(shop, "default").close();
+        }
+    }
+
+    @Test
+    void anAccountThatMayNotDeleteTheMarkerRow_commits_andLeavesNoRow() throws Exception {
+        String url = SERVERS.get(0).createDatabase("marker");
+        try (Connection root = DriverManager.getConnection(url)) {
+            execute(root, "CREATE USER IF NOT EXISTS clerk IDENTIFIED BY 'clerk'");
+            execute(root, "GRANT ALL ON marker.* TO clerk");
+            execute(root, "GRANT XA_RECOVER_ADMIN ON *.* TO clerk");
+            XADataSource source =
+                    XaSources.of(url.replaceFirst("user=root&password=[^&]*", "user=clerk&password=clerk"));
+            TwoPhase coordinator = open(builder("first").database(XaDatabase.of("marker", source)));
+            execute(root, "REVOKE DELETE ON marker.* FROM clerk");
+
+            coordinator
+                    .begin(gid)
+                    .timeout(MAX_WAIT)
+                    .run(tx -> tx.connection("marker").isValid(0), (connection, value) -> {})
+                    .orElseThrow();
+
+            assertThat(Statements.on(root).list(row -> row.getString(1), "SELECT home FROM coordkit_xa_resource"))
+                    .noneMatch(home -> home.startsWith("lock "));
         }
     }
 

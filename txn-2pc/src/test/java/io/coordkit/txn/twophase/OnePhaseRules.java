@@ -16,8 +16,11 @@ import io.coordkit.txn.twophase.FragileProcess.Point;
 import io.coordkit.txn.twophase.FragileProcess.Victim;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Test;
 
@@ -204,5 +207,32 @@ abstract class OnePhaseRules extends TwoPhaseRecoveryRules {
             coordinator.close();
         }
         assertThat(items(orders)).containsExactly("atrue");
+    }
+
+    @Test
+    void X65_anUnknownOnePhaseCommit_isResolved_whenItsDatabaseHasAnsweredForAWhile() throws Exception {
+        Duration wait = Duration.ofMillis(500);
+        AtomicBoolean down = new AtomicBoolean();
+        FragileProcess process = losing(false);
+        TwoPhase coordinator = open(TwoPhaseCoordinator.builder()
+                .log(log)
+                .lease(LEASE)
+                .database(XaDatabase.of("orders", downWhile(down, process.around(orders.source(), () -> {}))))
+                .onePhase()
+                .resolveAfter(wait));
+        assertThat(coordinator.begin(gid).timeout(MAX_WAIT).run(tx -> {
+                    insert(tx, "orders", "lost");
+                    down.set(true);
+                    return "lost";
+                }))
+                .isInstanceOf(Outcome.Unknown.class);
+        LockSupport.parkNanos(wait.multipliedBy(2).toNanos()); // the outage does not count
+        long back = System.nanoTime();
+        down.set(false);
+
+        await("the outcome is known", () -> coordinator.outcome(gid).isPresent());
+        assertThat(Duration.ofNanos(System.nanoTime() - back)).isGreaterThanOrEqualTo(wait);
+        assertThat(coordinator.outcome(gid).orElseThrow().state()).isEqualTo(TxnState.ABORTED);
+        assertThat(items(orders)).isEmpty();
     }
 }

@@ -36,12 +36,12 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Two-phase commit on two databases of one kind: the rules X1 to X19, X44, X45, X49, X51, X52, X54, X55, X57,
- * X58, X61 and X62 of docs/contributors/contract.md.
+ * X58 and X61 to X65 of docs/contributors/contract.md.
  */
 @Tag("contract")
 @ExtendWith(Conformance.class)
 @Timeout(120)
-abstract class TwoPhaseContract extends VisibleCommitRules {
+abstract class TwoPhaseContract extends LockingRules {
 
     @Test
     @InSurroundings

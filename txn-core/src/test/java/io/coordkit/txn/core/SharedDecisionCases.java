@@ -1,11 +1,13 @@
 package io.coordkit.txn.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.testkit.TestSize;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnState;
+import io.coordkit.txn.core.internal.sql.LogDatabase;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnFacts;
@@ -162,6 +164,27 @@ abstract class SharedDecisionCases {
             tasks.remove().run();
             assertThat(blocked.join().state()).isEqualTo(TxnState.COMMITTING);
         }
+    }
+
+    @Test
+    void groupWithAnUnknownResult_isNotHiddenByALaterAttemptThatStoresNothing() throws Exception {
+        CompletableFuture<TxnRecord> shared = begin(commit("a", LATER));
+        var unused = begin(commit("b", LATER));
+        try (Connection other = pool.getConnection();
+                Statement statement = other.createStatement()) {
+            statement.execute(
+                    "DROP TABLE coordkit_txn_log"); // like a lost answer, a failure that is no known rejection
+        }
+        tasks.remove().run();
+        pool.close();
+        CompletableFuture<TxnRecord> neverSent = begin(commit("c", LATER));
+        while (!tasks.isEmpty()) {
+            tasks.remove().run();
+        }
+
+        assertThat(LogDatabase.hasStoredNothing(catchThrowable(shared::join))).isFalse();
+        assertThat(LogDatabase.hasStoredNothing(catchThrowable(neverSent::join)))
+                .isTrue();
     }
 
     @Test

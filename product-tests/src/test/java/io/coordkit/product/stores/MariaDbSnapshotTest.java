@@ -1,0 +1,9 @@
+package io.coordkit.product.stores;
+
+import io.coordkit.product.fixtures.Database;
+
+class MariaDbSnapshotTest extends SnapshotCases {
+    MariaDbSnapshotTest() {
+        super(Database.MARIADB.createUrl());
+    }
+}

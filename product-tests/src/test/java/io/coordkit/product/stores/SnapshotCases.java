@@ -1,0 +1,153 @@
+package io.coordkit.product.stores;
+
+import static io.coordkit.product.fixtures.Bookshop.MAX_WAIT;
+import static io.coordkit.product.fixtures.Bookshop.PACKER;
+import static io.coordkit.product.fixtures.Bookshop.STOCK;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.coordkit.Coordkit;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.product.fixtures.Bookshop;
+import io.coordkit.product.fixtures.Database;
+import io.coordkit.saga.Saga;
+import io.coordkit.saga.SagaStep;
+import io.coordkit.txn.Codec;
+import io.coordkit.txn.LocalWork;
+import io.coordkit.txn.RefusedException;
+import io.coordkit.txn.saga.GuardedSagaParticipant;
+import io.coordkit.txn.tcc.TccSteps;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+
+/**
+ * At REPEATABLE READ, the first plain read fixes what all later ones see. If Coordkit made that read, code that then waits
+ * for a row lock would miss the writes of the lock's previous holder.
+ */
+abstract class SnapshotCases {
+    private final Bookshop shop;
+
+    /** By place, whether the application's first read has seen a commit from just before it. */
+    private final Map<String, Boolean> isFresh = new ConcurrentHashMap<>();
+
+    SnapshotCases(String url) {
+        shop = new Bookshop(url);
+        shop.pool.setMaximumPoolSize(12);
+    }
+
+    @AfterEach
+    void close() {
+        shop.close();
+    }
+
+    private String read(String place, Connection connection) throws SQLException {
+        String latest = UUID.randomUUID().toString();
+        Database.execute(shop.pool, "INSERT INTO effect VALUES ('" + latest + "')");
+        boolean sees = Statements.on(connection)
+                .first(row -> true, "SELECT 1 FROM effect WHERE what = ?", latest)
+                .isPresent();
+        isFresh.merge(place, sees, Boolean::logicalAnd);
+        return place;
+    }
+
+    private void assertFresh(String... places) {
+        assertThat(isFresh).containsOnlyKeys(places).doesNotContainValue(false);
+    }
+
+    private void afterCall(String place, LocalWork<String> call) throws Exception {
+        try (Connection connection = shop.pool.getConnection()) {
+            connection.setAutoCommit(false);
+            call.run(connection, place);
+            read(place, connection);
+            connection.commit();
+        }
+    }
+
+    @Test
+    void stepsAndLocalWork_startTheirSnapshotThemselves() throws Exception {
+        TccSteps<String, String> steps = TccSteps.of(
+                (step, in) -> read("try", step.connection()),
+                (step, in, out) -> read("confirm", step.connection()),
+                (step, in, out) -> read("cancel", step.connection()));
+        Saga<String> saga = Saga.named("order", 1, Codec.text())
+                .step(SagaStep.<String>local(
+                        "local",
+                        (step, in) -> read("action", step.connection()),
+                        (step, in) -> read("undo", step.connection())))
+                .step(SagaStep.<String, String, String>remote("remote", PACKER, (step, in) -> in))
+                .step(SagaStep.<String>local(
+                        "refuse",
+                        (step, in) -> {
+                            throw new RefusedException("no");
+                        },
+                        (step, in) -> {}));
+        try (Coordkit kit = Coordkit.on(shop.pool)
+                .participant(STOCK, steps)
+                .participant(
+                        PACKER,
+                        GuardedSagaParticipant.<String, String>steps(
+                                (step, in) -> read("guarded action", step.connection()),
+                                (step, in, out) -> read("guarded undo", step.connection())))
+                .saga(saga)
+                .open()) {
+            kit.tcc()
+                    .begin("sold")
+                    .timeout(MAX_WAIT)
+                    .run(tx -> tx.call(STOCK, "atlas"), (connection, value) -> read("local work", connection))
+                    .orElseThrow();
+            kit.tcc()
+                    .begin("aborted")
+                    .timeout(MAX_WAIT)
+                    .run(tx -> tx.call(STOCK, "atlas") + kit.tcc().resolve("aborted"));
+            kit.sagas().start(saga, "order-1", "atlas");
+            kit.awaitIdle(MAX_WAIT);
+        }
+        assertFresh("try", "confirm", "cancel", "local work", "action", "undo", "guarded action", "guarded undo");
+    }
+
+    @Test
+    void callsInTheCallersTransaction_startNoSnapshot_norDoTheirRepeats() throws Exception {
+        Saga<String> saga = Saga.named("mail", 1, Codec.text()).then(SagaStep.<String>local("tell", (step, in) -> {}));
+        try (Coordkit kit = Coordkit.on(shop.pool)
+                .saga(saga)
+                .destination("mail", message -> {})
+                .open()) {
+            for (int call = 0; call < 2; call++) {
+                afterCall(
+                        "send", (connection, text) -> kit.outbox().send(connection, "mail", "key", Codec.text(), text));
+                afterCall("once", (connection, id) -> kit.inbox("mail").once(connection, id, same -> {}));
+                afterCall("start", (connection, id) -> kit.sagas().start(connection, saga, id, "text"));
+                kit.outbox().inTransaction(connection -> read("inTransaction", connection));
+            }
+        }
+        assertFresh("send", "once", "start", "inTransaction");
+    }
+
+    @Test
+    void aRepeatedStart_doesNotWaitForTheRunningStep() throws Exception {
+        CompletableFuture<String> isRunning = new CompletableFuture<>();
+        CompletableFuture<String> mayEnd = new CompletableFuture<>();
+        Saga<String> saga = Saga.named("slow", 1, Codec.text()).then(SagaStep.<String>local("wait", (step, in) -> {
+            isRunning.complete(in);
+            mayEnd.join();
+        }));
+        try (Coordkit kit = Coordkit.on(shop.pool).saga(saga).open()) {
+            kit.sagas().start(saga, "again", "text");
+            assertThat(isRunning).succeedsWithin(MAX_WAIT);
+            try {
+                afterCall("again", (connection, id) -> {
+                    Statements.on(connection).execute("SET innodb_lock_wait_timeout = 1");
+                    kit.sagas().start(connection, saga, id, "text");
+                });
+            } finally {
+                mayEnd.complete("");
+            }
+        }
+        assertFresh("again");
+    }
+}
