@@ -10,9 +10,9 @@ import java.util.zip.CRC32;
  * The names of keys and channels in Redis, version 1. All processes that use the same Redis must use the same names,
  * whatever their version of Coordkit.
  *
- * <p>In the table, a <em>candidate</em> is a lock request. Its id is {@code CLIENT:N}, where {@code CLIENT} is a name
- * from {@link io.coordkit.lock.spi.ClientNames}. A <em>grant</em> is the number that a candidate gets when it acquires
- * the lock. The names of locks are divided into at most 256 <em>buckets</em>.
+ * <p>In the table, a <em>candidate</em> is a lock request. Its id is {@code CLIENT:N+}, or {@code CLIENT:N} in
+ * releases 1 to 7. {@code CLIENT} is a name from {@link io.coordkit.lock.spi.ClientNames}. A <em>grant</em> is the number
+ * that a candidate gets when it acquires the lock. The names of locks are divided into at most 256 <em>buckets</em>.
  *
  * <table>
  * <caption>Keys and channels. {@code b} is the number of the bucket: the low byte of the CRC-32 of the lock's name in
@@ -22,8 +22,8 @@ import java.util.zip.CRC32;
  * the value into {@code !VALUE REASON}. The key expires with the lock's TTL or lease</td></tr>
  * <tr><td>{@code ck:{b}:q:NAME}</td><td>the candidates that wait for this mutex. A sorted set, whose score is the
  * server time in ms after which a candidate counts as dead. The key expires with its last entry</td></tr>
- * <tr><td>{@code ck:{b}:a:NAME}</td><td>the same candidates, sorted by arrival. Releases 1 to 7 do not use this key, so
- * it may lack their candidates, or list some that no longer wait</td></tr>
+ * <tr><td>{@code ck:{b}:a:NAME}</td><td>the first of these candidates, sorted by arrival. It exists only if their
+ * expiries may have another order. Releases 1 to 7 do not use this key, so it may list some that no longer wait</td></tr>
  * <tr><td>{@code ck:{b}:p:NAME}</td><td>all candidates of a read-write lock, sorted by arrival. A forced release
  * renames a holder to {@code !CANDIDATE} in this set and the next two</td></tr>
  * <tr><td>{@code ck:{b}:d:NAME}</td><td>the same candidates, sorted by the server time in ms after which each counts as

@@ -105,8 +105,9 @@ final class RedisLockBackend implements LockBackend {
         return new RedisMutexRequest(this, name, ttl, wake);
     }
 
+    /** The last character tells {@code arrivals.lua} that this is no waiter of an older release. */
     String nextCandidate() {
-        return client + ":" + candidates.incrementAndGet();
+        return client + ":" + candidates.incrementAndGet() + "+";
     }
 
     RedisScript renewal() {

@@ -22,7 +22,8 @@ if held then
   if stay == 0 then
     return {0, left}
   end
-  local queued, outrun = enqueue(KEYS[3], KEYS[4], ARGV[1], stay, ARGV[3] == '1', redis.call('TIME'))
+  local is_usual = ARGV[3] ~= '1' and left >= stay / 2
+  local queued, outrun = enqueue(KEYS[3], KEYS[4], ARGV[1], stay, is_usual, redis.call('TIME'))
   local client = string.match(ARGV[1], '^[^:]+:')
   local is_others = string.find(held, client, 1, true) and 0 or 1
   return {0, left, string.match(held, '^%S+ (%d+)'), queued, is_others, outrun and 1 or 0}

@@ -81,23 +81,37 @@ class RedisArrivalsTest {
     }
 
     @Test
-    void arrivalsThatAReleaseCreates_expire() throws Exception {
-        RedisRequest first = olderWaiter(TTL);
+    void arrivals_existOnlyIfTheExpiriesHaveAnotherOrder_andExpire() throws Exception {
+        RedisRequest first = waiter(TTL);
         RedisRequest second = waiter(TTL.plusSeconds(1));
-        server.command("DEL", keys.arrivals());
+        assertThat(server.command("EXISTS", keys.arrivals())).isEqualTo("0");
 
-        get(holder.abandon());
+        RedisRequest shorter = waiter(TTL.dividedBy(10));
+        RedisRequest last = waiter(TTL.plusSeconds(2));
 
-        assertThat(server.command("GET", keys.lock())).startsWith(first.id() + " ");
-        assertThat(server.command("ZRANGE", keys.arrivals(), "0", "-1")).isEqualTo(second.id());
-        assertThat(Long.parseLong(server.command("PTTL", keys.arrivals()))).isPositive();
+        assertThat(Long.parseLong(server.command("PTTL", keys.arrivals()))).isGreaterThan(TTL.toMillis());
+        assertServed(first, second, shorter, last);
+    }
+
+    @Test
+    void waiterBehindShortLeasesOfThisRelease_keepsItsWholeEntry() throws Exception {
+        waiter(TTL.dividedBy(10));
+        RedisRequest plain = waiter(TTL);
+
+        get(plain.request());
+
+        assertThat(plain.stay()).isEqualTo(TTL);
     }
 
     @Test
     void waiterBehindShortLeasesOfAnOlderRelease_comesFirstByExpiry_andConfirmsItsGrant() throws Exception {
         RedisRequest removed = waiter(TTL);
-        olderWaiter(ofMinutes(2));
+        get(removed.request());
+        long soon = Long.parseLong(server.command("ZSCORE", keys.queue(), removed.id()))
+                - ofMinutes(8).toMillis();
+        server.command("ZADD", keys.queue(), Long.toString(soon), "older:1");
         server.command("ZREM", keys.queue(), removed.id()); // both sets have the same size
+        server.command("PEXPIRE", keys.lock(), Long.toString(ofMinutes(2).toMillis()));
         CompletableFuture<Boolean> woken = new CompletableFuture<>();
         RedisMutexRequest plain = (RedisMutexRequest) backend.stand(name, TTL, () -> woken.complete(true));
         get(plain.request());

@@ -1,9 +1,13 @@
--- This file is put before the text of each script that changes the waiters of a mutex. Two sorted sets list them: 'queue'
--- by the time after which each counts as dead, and 'arrivals' by their arrival. Only 'queue' says who waits, because the
--- scripts of releases 1 to 7 do not know 'arrivals'. A user who may not use 'arrivals' passes 'queue' in its place.
+-- This file is put before the text of each script that changes the waiters of a mutex. The sorted set 'queue' lists them
+-- by the time after which each counts as dead. That is usually their order of arrival. Before the two orders can differ,
+-- all waiters are also put into the sorted set 'arrivals'. Its waiters come first, and the others follow by expiry.
+--
+-- Only 'queue' says who waits, because the scripts of releases 1 to 7 do not know 'arrivals'. A user who may not use
+-- 'arrivals' passes 'queue' in its place.
 
 -- Makes 'arrivals' list the same waiters as 'queue'. Those that it lacks count as having arrived just before 'time', the
--- reply of TIME. Returns the earliest expiry among them, or nil if there are none.
+-- reply of TIME. Returns the earliest expiry among those of older releases, or nil if there are none. The id of a newer
+-- waiter ends with '+' if it may be missing from 'arrivals'.
 local function adopt(queue, arrivals, time)
   local entries = redis.call('ZRANGE', queue, 0, -1, 'WITHSCORES')
   local lacks = {}
@@ -19,36 +23,46 @@ local function adopt(queue, arrivals, time)
   local arrival, earliest = time[1] * 1000000 + time[2], nil
   for i = #entries - 1, 1, -2 do
     if lacks[entries[i]] then
-      arrival, earliest = arrival - 1, tonumber(entries[i + 1])
+      arrival = arrival - 1
       redis.call('ZADD', arrivals, string.format('%.0f', arrival), entries[i])
+      if string.sub(entries[i], -1) ~= '+' then
+        earliest = tonumber(entries[i + 1])
+      end
     end
-  end
-  if earliest then
-    redis.call('PEXPIRE', arrivals, math.max(1, redis.call('PTTL', queue)))
   end
   return earliest
 end
 
--- Adds a waiter, or keeps it, for 'stay' ms. 'may_wait' is false if it is certainly new. Returns the ms until it counts as
--- dead, and whether it is outrun: older releases serve waiters by expiry, and a new one of theirs expires much earlier.
-local function enqueue(queue, arrivals, waiter, stay, may_wait, time)
+-- Adds a waiter, or keeps it, for 'stay' ms. 'is_usual' says that it is certainly new, and has seen no shorter lease.
+-- Returns the ms until it counts as dead, and whether it is outrun: older releases serve waiters by expiry, and a new
+-- one of theirs expires much earlier.
+local function enqueue(queue, arrivals, waiter, stay, is_usual, time)
   local now = time[1] * 1000 + math.floor(time[2] / 1000)
-  local soon = string.format('%.0f', now + stay / 2)
-  -- An older release may have removed as many waiters as it has added. That matters only if one of them expires soon.
-  local differ = redis.call('ZCOUNT', queue, '-inf', '+inf') ~= redis.call('ZCOUNT', arrivals, '-inf', '+inf')
-      or redis.call('ZCOUNT', queue, '-inf', soon) > 0
-          and not redis.call('ZSCORE', arrivals, redis.call('ZRANGE', queue, 0, 0)[1])
-  local older = differ and adopt(queue, arrivals, time)
-  local expiry = may_wait and redis.call('ZSCORE', queue, waiter)
-  if not expiry or expiry - now < stay / 2 or expiry - now > stay then
-    expiry = now + stay
-    redis.call('ZADD', queue, string.format('%.0f', expiry), waiter)
-    redis.call('ZADD', arrivals, 'NX', string.format('%s%06d', time[1], time[2]), waiter)
+  local expiry, older = now + stay, nil
+  local score = string.format('%.0f', expiry)
+  local is_last = is_usual and redis.call('ZCOUNT', queue, '(' .. score, '+inf') == 0
+  if not is_last then
+    -- An older release may have removed as many waiters as it has added. That matters only if one of them expires soon.
+    local differ = redis.call('ZCOUNT', queue, '-inf', '+inf') ~= redis.call('ZCOUNT', arrivals, '-inf', '+inf')
+        or redis.call('ZCOUNT', queue, '-inf', string.format('%.0f', now + stay / 2)) > 0
+            and not redis.call('ZSCORE', arrivals, redis.call('ZRANGE', queue, 0, 0)[1])
+    older = differ and adopt(queue, arrivals, time)
   end
-  -- Never shortened, because another waiter's TTL may be longer. Set to twice the TTL, so that few requests extend them.
-  if redis.call('PTTL', queue) < stay then
-    redis.call('PEXPIRE', queue, 2 * stay)
-    redis.call('PEXPIRE', arrivals, 2 * stay)
+  local known = not is_usual and tonumber(redis.call('ZSCORE', queue, waiter))
+  if known and known - now >= stay / 2 and known - now <= stay then
+    expiry = known
+  else
+    redis.call('ZADD', queue, score, waiter)
+  end
+  -- Never shortened, because another waiter's TTL may be longer. Set to twice the TTL, so that few requests extend it.
+  local ttl = redis.call('PTTL', queue)
+  if ttl < stay then
+    ttl = 2 * stay
+    redis.call('PEXPIRE', queue, ttl)
+  end
+  if not is_last then
+    redis.call('ZADD', arrivals, 'NX', string.format('%s%06d', time[1], time[2]), waiter)
+    redis.call('PEXPIRE', arrivals, ttl)
   end
   return expiry - now, older and older - now < stay / 2
 end
@@ -64,7 +78,7 @@ end
 
 -- Reverses take_first. A set that had become empty expires with this waiter.
 local function put_back(queue, arrivals, waiter, expiry, arrival)
-  for key, score in pairs({[queue] = expiry, [arrivals] = arrival}) do
+  for key, score in pairs(arrival and {[queue] = expiry, [arrivals] = arrival} or {[queue] = expiry}) do
     redis.call('ZADD', key, score, waiter)
     if redis.call('PTTL', key) < 0 then
       redis.call('PEXPIREAT', key, expiry)
@@ -74,23 +88,15 @@ end
 
 -- Removes the waiter that has arrived first. Returns it with its scores in 'queue' and 'arrivals', or nil if none waits.
 local function take_first(queue, arrivals)
-  local soonest = redis.call('ZPOPMIN', queue)
-  if #soonest == 0 or queue == arrivals then
-    return soonest[1], soonest[2], soonest[2]
-  end
-  local first = redis.call('ZPOPMIN', arrivals)
-  if first[1] == soonest[1] then -- as usual if all have the same TTL
-    return first[1], soonest[2], first[2]
-  end
-  -- If this was the only waiter, the set has lost its TTL. But it is then emptied again below.
-  redis.call('ZADD', queue, soonest[2], soonest[1])
-  local expiry = first[1] and redis.call('ZSCORE', queue, first[1])
-  if not expiry then
-    adopt(queue, arrivals, redis.call('TIME'))
+  local first = queue ~= arrivals and redis.call('ZPOPMIN', arrivals) or {}
+  while first[1] do
+    local expiry = redis.call('ZSCORE', queue, first[1])
+    if expiry then
+      redis.call('ZREM', queue, first[1])
+      return first[1], expiry, first[2]
+    end
     first = redis.call('ZPOPMIN', arrivals)
-    expiry = redis.call('ZSCORE', queue, first[1])
   end
-  redis.call('ZREM', queue, first[1])
-  return first[1], expiry, first[2]
+  return unpack(redis.call('ZPOPMIN', queue))
 end
 
