@@ -2,6 +2,7 @@ package io.coordkit.sql;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.sql.ApplicationColumns;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
@@ -189,7 +190,7 @@ public final class SqlFence {
     private void requireColumns(Statements sql) throws SQLException {
         List<String> used = new ArrayList<>(keyColumns);
         used.addAll(List.of("fence_era", "fence_token"));
-        columns = sql.dialect().columnsInTransaction(sql, table, used);
+        columns = ApplicationColumns.of(sql, table, used);
         requireColumn(sql, "fence_era", "INT", Integer.MAX_VALUE);
         requireColumn(sql, "fence_token", "BIGINT", Long.MAX_VALUE);
     }

@@ -328,12 +328,10 @@ public interface Dialect {
     Map<String, String> columns(Statements sql, QualifiedTable table) throws SQLException;
 
     /**
-     * As {@link #columns}, inside a transaction of the application, and at least for the given columns. Does not start
-     * that transaction's snapshot, unless every statement does.
-     *
-     * @param table a plain identifier with an optional schema
+     * Whether only a plain read starts a transaction's snapshot. Applications can then lock rows first, and read the
+     * latest data. So Coordkit must make no plain read before them, not even of the information schema.
      */
-    Map<String, String> columnsInTransaction(Statements sql, String table, List<String> columns) throws SQLException;
+    boolean startsSnapshotAtFirstRead();
 
     /** One entry for each column of each unique key. The name of the primary key begins with {@code PRIMARY}. */
     List<KeyColumn> uniqueKeys(Statements sql, QualifiedTable table) throws SQLException;

@@ -207,6 +207,11 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
+    public boolean mayCancelCommit() {
+        return true;
+    }
+
+    @Override
     public boolean isConfirmed(Statements.Call<@Nullable SQLWarning> warnings) {
         return true;
     }
@@ -248,19 +253,8 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
-    public boolean mayCancelCommit() {
-        return true;
-    }
-
-    @Override
     public String insertUnlessTableLocked() {
         return "INSERT";
-    }
-
-    @Override
-    public Map<String, String> columnsInTransaction(Statements sql, String table, List<String> columns)
-            throws SQLException {
-        return columns(sql, TableCatalog.named(sql, table));
     }
 
     @Override
@@ -549,5 +543,10 @@ enum H2Dialect implements Dialect {
     public void alterInPlace(Statements sql, String alter) throws SQLException {
         throw new SQLFeatureNotSupportedException("H2 could lose the table if it crashed meanwhile. First stop all"
                 + " processes that use the database, and back it up");
+    }
+
+    @Override
+    public boolean startsSnapshotAtFirstRead() {
+        return false;
     }
 }

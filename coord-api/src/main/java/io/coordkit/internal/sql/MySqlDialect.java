@@ -7,12 +7,9 @@ import io.coordkit.internal.sql.ServerTraits.Cluster;
 import io.coordkit.sql.DatabaseKind;
 import java.sql.Connection;
 import java.sql.DatabaseMetaData;
-import java.sql.PreparedStatement;
 import java.sql.ResultSet;
-import java.sql.ResultSetMetaData;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
-import java.sql.SQLTransactionRollbackException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.sql.Types;
@@ -45,7 +42,7 @@ enum MySqlDialect implements Dialect {
     private static final int MOST_ROUNDS = 10;
 
     private static final String FLUSH = "innodb_flush_log_at_trx_commit";
-    private static final String PACKET = "max_allowed_packet";
+    static final String PACKET = "max_allowed_packet";
     private static final String SAFE_UPDATES = "sql_safe_updates";
     private static final String ENGINE_READ_ONLY = "innodb_read_only";
     private static final String SYNC_WAIT = "wsrep_sync_wait";
@@ -56,19 +53,7 @@ enum MySqlDialect implements Dialect {
     private static final int SYNC_ALL = 7;
 
     private static final String OF_TABLE = " WHERE table_schema = ? AND table_name IN (?, ?)";
-    private static final int LOCK_WAIT_TIMEOUT = 1205;
-    private static final int LOCK_NOWAIT = 3572;
-    private static final int CANNOT_LOCK_FILE = 1015;
-    private static final int LOCK_TABLE_FULL = 1206;
     private static final Pattern VARIABLE = Pattern.compile("@([\\w.$]*)");
-    private static final int DEADLOCK = 1213;
-    private static final int RECORD_CHANGED = 1020;
-    private static final int ROLLED_BACK_BY_GROUP = 3101;
-    private static final int ERROR_DURING_COMMIT = 1180;
-    /** The storage engine's own code for a deadlock, which the server passes on only in the message. */
-    private static final Pattern DEADLOCK_OF_ENGINE = Pattern.compile("\\b149 - ");
-
-    private static final String CONFLICT_STATE = "40001";
     private static final int NO_SUCH_SAVEPOINT = 1305;
     private static final SqlSyntax SYNTAX = syntaxWith(true, true);
     /** Source: "Statements That Cause an Implicit Commit" in the manuals of MySQL and MariaDB. */
@@ -292,50 +277,7 @@ enum MySqlDialect implements Dialect {
 
     @Override
     public Optional<SqlFailureKind> classify(SQLException failure) {
-        return switch (code(failure)) {
-            case DEADLOCK, RECORD_CHANGED -> Optional.of(SqlFailureKind.CONFLICT);
-            case LOCK_WAIT_TIMEOUT, LOCK_NOWAIT -> Optional.of(SqlFailureKind.LOCK_TIMEOUT);
-            case 1062 -> Optional.of(SqlFailureKind.DUPLICATE_KEY);
-            case 1290, 1792, 1836 -> Optional.of(SqlFailureKind.READ_ONLY);
-            case CANNOT_LOCK_FILE -> // 165 is the engine's code for innodb_read_only
-                Optional.of(SqlFailureKind.READ_ONLY)
-                        .filter(kind -> String.valueOf(failure.getMessage()).contains(" 165 - "));
-            case 1118, 1153, 1406 -> Optional.of(SqlFailureKind.TOO_LARGE); // the row, the packet, or one value
-            case 1412 -> Optional.of(SqlFailureKind.NEWER_TABLE);
-            case 1366 -> Optional.of(SqlFailureKind.UNSTORABLE_TEXT);
-            case 1044, 1142, 1143, 1227 -> Optional.of(SqlFailureKind.NO_RIGHT);
-            // The client's host is not allowed, the password is missing or expired, or the account is locked. MySQL
-            // reports a missing authentication plugin also for some unknown accounts.
-            case 1130, 1524, 1698, 1820, 1862, 3118, 4151 -> Optional.of(SqlFailureKind.BAD_LOGIN);
-            case 1049 -> Optional.of(SqlFailureKind.NO_DATABASE);
-            case 1203, 1226 ->
-                Optional.of(SqlFailureKind.OTHER); // too many connections, with the state of a bad statement
-            default -> ofDriver(String.valueOf(failure.getSQLState()), String.valueOf(failure.getMessage()));
-        };
-    }
-
-    /** Galera reports a conflict with another node as a deadlock. A MySQL group has two further errors for it. */
-    private static int code(SQLException failure) {
-        int code = failure.getErrorCode();
-        boolean isConflictInGroup = code == ROLLED_BACK_BY_GROUP
-                || (code == ERROR_DURING_COMMIT
-                        && DEADLOCK_OF_ENGINE
-                                .matcher(String.valueOf(failure.getMessage()))
-                                .find());
-        return isConflictInGroup ? DEADLOCK : code;
-    }
-
-    /** The drivers' own failures have no codes. */
-    private static Optional<SqlFailureKind> ofDriver(String state, String message) {
-        if (message.contains(PACKET)) {
-            return Optional.of(SqlFailureKind.TOO_LARGE);
-        }
-        return switch (state) {
-            case "25S03" -> Optional.of(SqlFailureKind.LOST_CONNECTION); // MariaDB's driver has replaced the connection
-            case "01S00" -> Optional.of(SqlFailureKind.BAD_URL);
-            case "S1009" -> message.contains("read-only") ? Optional.of(SqlFailureKind.READ_ONLY) : Optional.empty();
-            default -> Optional.empty();
-        };
+        return MySqlErrors.classify(failure);
     }
 
     @Override
@@ -345,36 +287,12 @@ enum MySqlDialect implements Dialect {
 
     @Override
     public SQLException asStandardConflict(String call, SQLException failure) {
-        if (failure.getErrorCode() != RECORD_CHANGED || CONFLICT_STATE.equals(failure.getSQLState())) {
-            return failure;
-        }
-        if (failure.getCause() instanceof SQLException ofDriver && ofDriver.getErrorCode() == RECORD_CHANGED) {
-            return asStandardConflict(call, ofDriver);
-        }
-        return new SQLTransactionRollbackException(
-                call + " has failed, because another transaction has changed a row since this one began. Roll back"
-                        + " and repeat. To avoid this, use READ COMMITTED, or switch innodb_snapshot_isolation off."
-                        + " Cause: " + SqlFailureKind.reason(failure),
-                CONFLICT_STATE,
-                RECORD_CHANGED,
-                failure);
+        return MySqlErrors.asStandardConflict(call, failure);
     }
 
     @Override
     public boolean hasRolledBack(SQLException failure, Statements sql) {
-        return switch (code(failure)) {
-            case DEADLOCK, LOCK_TABLE_FULL, RECORD_CHANGED -> true;
-            case LOCK_WAIT_TIMEOUT -> rollsBackOnTimeout(sql);
-            default -> false;
-        };
-    }
-
-    private static boolean rollsBackOnTimeout(Statements sql) {
-        try {
-            return sql.one(row -> row.getBoolean(1), "SELECT @@innodb_rollback_on_timeout");
-        } catch (SQLException e) {
-            return true; // the connection is broken
-        }
+        return MySqlErrors.hasRolledBack(failure, sql);
     }
 
     /** The server limits the wait of a commit for its replica itself. */
@@ -644,7 +562,7 @@ enum MySqlDialect implements Dialect {
 
     @Override
     public boolean isRefusedCommit(SQLException failure) {
-        return code(failure) == DEADLOCK;
+        return MySqlErrors.isDeadlock(failure);
     }
 
     @Override
@@ -707,28 +625,9 @@ enum MySqlDialect implements Dialect {
                 names(table)));
     }
 
-    /** On MySQL, the information schema is in InnoDB tables, so even a query of it starts the snapshot. */
     @Override
-    public Map<String, String> columnsInTransaction(Statements sql, String table, List<String> columns)
-            throws SQLException {
-        String none = "SELECT " + String.join(", ", columns) + " FROM " + table + " WHERE 1 = 0 FOR UPDATE";
-        try (PreparedStatement query = sql.connection().prepareStatement(none);
-                ResultSet rows = query.executeQuery()) {
-            List<Map.Entry<String, String>> types = new ArrayList<>();
-            for (String column : columns) {
-                types.add(Map.entry(column, definition(rows.getMetaData(), types.size() + 1)));
-            }
-            return ColumnType.byName(types);
-        }
-    }
-
-    /** The drivers report {@code TINYINT(1)} as a boolean. */
-    private static String definition(ResultSetMetaData columns, int index) throws SQLException {
-        String[] type = columns.getColumnTypeName(index).split(" ", 2);
-        int size = columns.getPrecision(index);
-        return size == 1 && type[0].matches("BIT|BOOLEAN")
-                ? "TINYINT"
-                : type[0] + "(" + size + ", " + columns.getScale(index) + ") " + (type.length > 1 ? type[1] : "");
+    public boolean startsSnapshotAtFirstRead() {
+        return true;
     }
 
     /** A key may cover only the beginning of a text. It then refuses different texts that begin alike. */

@@ -325,6 +325,11 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
+    public boolean mayCancelCommit() {
+        return true;
+    }
+
+    @Override
     public StatementSetting limitSilence(Duration limit) {
         return local("idle_in_transaction_session_timeout", limit);
     }
@@ -357,19 +362,8 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
-    public boolean mayCancelCommit() {
-        return true;
-    }
-
-    @Override
     public String insertUnlessTableLocked() {
         return "INSERT";
-    }
-
-    @Override
-    public Map<String, String> columnsInTransaction(Statements sql, String table, List<String> columns)
-            throws SQLException {
-        return columns(sql, TableCatalog.named(sql, table));
     }
 
     @Override
@@ -682,5 +676,10 @@ enum PostgreSqlDialect implements Dialect {
     @Override
     public void alterInPlace(Statements sql, String alter) throws SQLException {
         sql.with(limitLockWait(Duration.ofSeconds(1)), () -> sql.update(alter));
+    }
+
+    @Override
+    public boolean startsSnapshotAtFirstRead() {
+        return false;
     }
 }

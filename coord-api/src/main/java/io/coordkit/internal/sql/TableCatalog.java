@@ -283,13 +283,6 @@ public final class TableCatalog {
         return type.kind() == ColumnType.Kind.NUMBER ? type.capacity() : Long.MAX_VALUE;
     }
 
-    /** Finds a table of the application by a plain identifier with an optional schema. */
-    static QualifiedTable named(Statements sql, String table) throws SQLException {
-        int dot = table.indexOf('.');
-        return of(sql, dot < 0 ? Optional.empty() : Optional.of(table.substring(0, dot)))
-                .find(sql, table.substring(dot + 1));
-    }
-
     /** Whether the server accepts a locking read of the table, which needs the right to write. Locks no row. */
     static boolean mayLock(Statements sql, QualifiedTable table) throws SQLException {
         try {

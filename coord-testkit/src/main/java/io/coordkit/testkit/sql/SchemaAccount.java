@@ -1,6 +1,7 @@
 package io.coordkit.testkit.sql;
 
 import io.coordkit.testkit.internal.SetUpSql;
+import io.coordkit.testkit.server.MySqlServer;
 import io.coordkit.testkit.server.PostgreSqlServer;
 import io.coordkit.testkit.server.SqlServer;
 import java.sql.Connection;
@@ -41,6 +42,9 @@ record SchemaAccount(SqlServer server, String name, String jdbcUrl) {
                     List.of(
                             "CREATE USER " + name + " IDENTIFIED BY '" + password + "'",
                             "GRANT ALL ON " + name + ".* TO " + name));
+            if (server instanceof MySqlServer) {
+                execute(administrator, List.of("GRANT XA_RECOVER_ADMIN ON *.* TO " + name));
+            }
         }
         String login = "user=" + name + "&password=" + password;
         return new SchemaAccount(server, name, administrator.replaceFirst("user=[^&]*(&password=[^&]*)?", login));

@@ -17,7 +17,6 @@ import io.coordkit.jdbc.internal.claims.ServiceClaims;
 import io.coordkit.jdbc.internal.notify.Hints;
 import io.coordkit.jdbc.internal.pool.ConnectionUse;
 import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
-import io.coordkit.sql.DatabaseKind;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
@@ -105,7 +104,7 @@ record SagaStore(
      * connection looks for an earlier start, if one is certain to be free.
      */
     SagaRow insertForCaller(Statements sql, SagaRow row) throws SQLException {
-        boolean readsHere = dialect.kind() != DatabaseKind.MYSQL;
+        boolean readsHere = !dialect.startsSnapshotAtFirstRead();
         Optional<SagaRow> first = !readsHere && executor.isIndependent() ? findIfAnswering(row.id()) : Optional.empty();
         return first.isPresent() ? first.get() : insertInTransaction(sql, row, readsHere);
     }
