@@ -129,6 +129,8 @@
     <resilience4j.version>2.4.0</resilience4j.version>
     <selenium.version>4.53.0</selenium.version>
     <shedlock.version>6.6.1</shedlock.version>
+    <!-- Version 4 requires verified TLS by default, so it would reject URLs that work today. -->
+    <mariadb.version>3.5.11</mariadb.version>
     <slf4j.version>2.0.20</slf4j.version>
     <spring-data-redis.version>4.2.1</spring-data-redis.version>
     <spring-integration.version>7.2.1</spring-integration.version>

@@ -206,7 +206,8 @@ public final class SqlFence {
                         + " fence compares it with the text of a UUID, so it finds no row. Give the fence a key column"
                         + " with that text. On MySQL, run: ALTER TABLE " + table + " ADD " + column
                         + "_text CHAR(36) AS"
-                        + " (BIN_TO_UUID(" + column + ")) STORED UNIQUE");
+                        + " (BIN_TO_UUID(" + column
+                        + ")) STORED UNIQUE. If you store UUIDs with the swap flag, pass it there too");
             }
         }
     }

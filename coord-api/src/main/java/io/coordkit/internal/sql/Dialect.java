@@ -185,6 +185,9 @@ public interface Dialect {
      */
     boolean mayCancelCommit();
 
+    /** Makes the server itself end a write's wait for a locked row. Needed only without {@link #mayCancelCommit}. */
+    String withLockWait(String write, long mostSeconds);
+
     /**
      * Returns a call that ends the connection's statement on the server, after the driver has stopped waiting and closed
      * the connection. Empty if the driver cannot do that.

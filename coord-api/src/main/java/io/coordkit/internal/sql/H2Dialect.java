@@ -207,6 +207,11 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
+    public String withLockWait(String write, long mostSeconds) {
+        return write;
+    }
+
+    @Override
     public boolean mayCancelCommit() {
         return true;
     }

@@ -309,6 +309,16 @@ enum MySqlDialect implements Dialect {
         return this == MYSQL;
     }
 
+    @Override
+    public String withLockWait(String write, long mostSeconds) {
+        return onMariaDbWith("innodb_lock_wait_timeout=LEAST(@@innodb_lock_wait_timeout, " + mostSeconds + ")", write);
+    }
+
+    /** As a comment, so that drivers and proxies still recognize the statement. */
+    private static String onMariaDbWith(String setting, String statement) {
+        return "/*M! SET STATEMENT " + setting + " FOR */ " + statement;
+    }
+
     /** After a failover, another session may have the same number. Its statement would not have that age. */
     @Override
     public Optional<LateCancel> cancelAfterLoss(Connection connection) throws SQLException {
@@ -374,11 +384,10 @@ enum MySqlDialect implements Dialect {
         return " SKIP LOCKED";
     }
 
-    /** As comments, so that proxies still recognize an insert. */
     @Override
     public String insertUnlessTableLocked() {
         return this == MARIADB
-                ? "/*M! SET STATEMENT lock_wait_timeout=1 FOR */ INSERT"
+                ? onMariaDbWith("lock_wait_timeout=1", "INSERT")
                 : "INSERT /*+ SET_VAR(lock_wait_timeout=1) */";
     }
 

@@ -325,6 +325,11 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
+    public String withLockWait(String write, long mostSeconds) {
+        return write;
+    }
+
+    @Override
     public boolean mayCancelCommit() {
         return true;
     }

@@ -77,7 +77,7 @@ public class Statements {
 
     /** Runs a statement, and returns the number of rows that it has written. */
     public final int update(String sql, @Nullable Object... arguments) throws SQLException {
-        Text text = textOf(sql);
+        Text text = textOf(forWrite(sql));
         try (PreparedStatement statement = connection.prepareStatement(text.sql())) {
             bind(statement, arguments);
             return run(
@@ -105,7 +105,8 @@ public class Statements {
 
     /** Runs a statement, and returns whether the driver reports one written row and no generated key. */
     final boolean writesOneWithoutKey(String sql, @Nullable Object... arguments) throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql, Statement.RETURN_GENERATED_KEYS)) {
+        try (PreparedStatement statement =
+                connection.prepareStatement(forWrite(sql), Statement.RETURN_GENERATED_KEYS)) {
             bind(statement, arguments);
             return run(statement, statement::executeUpdate) == 1
                     && read(statement.getGeneratedKeys(), row -> true).isEmpty();
@@ -118,7 +119,7 @@ public class Statements {
      */
     public final Optional<Long> updateReturning(String column, String sql, @Nullable Object... arguments)
             throws SQLException {
-        try (PreparedStatement statement = connection.prepareStatement(sql, new String[] {column})) {
+        try (PreparedStatement statement = connection.prepareStatement(forWrite(sql), new String[] {column})) {
             bind(statement, arguments);
             run(statement, statement::executeUpdate);
             return read(statement.getGeneratedKeys(), row -> row.getLong(1)).stream()
@@ -200,6 +201,11 @@ public class Statements {
     /** Makes the driver's call that runs a statement. A subclass can watch the call. */
     protected <T> T run(@Nullable Statement statement, Call<T> call) throws SQLException {
         return call.run();
+    }
+
+    /** Returns the text to send for a write. A subclass can add a time limit. */
+    protected String forWrite(String sql) {
+        return sql;
     }
 
     /** As {@link #run}, for a query. */

@@ -37,7 +37,7 @@ class TimeLimitsTest {
         TestDatabase database = TestDatabase.of(kind);
         String running = kind == Kind.POSTGRESQL
                 ? "SELECT count(*) FROM pg_stat_activity WHERE datname = current_database() AND wait_event_type = 'Lock'"
-                : "SELECT count(*) FROM information_schema.processlist WHERE db = DATABASE() AND info LIKE 'UPDATE%'";
+                : "SELECT count(*) FROM information_schema.processlist WHERE db = DATABASE() AND info LIKE '%UPDATE t%' AND id <> CONNECTION_ID()";
         try (HikariDataSource pool = database.hikari(2);
                 Connection operator = lockingTheRow(database)) {
             SqlExecutor executor =

@@ -21,10 +21,17 @@ final class OpenedConnections {
 
     private final Set<Connection> all = checked.keySet();
     private volatile boolean hasEnded;
+    private volatile boolean killsAtAbort;
 
     void add(Connection connection) {
+        killsAtAbort = connection.getClass().getName().startsWith("org.mariadb.");
         checked.put(connection, System.nanoTime());
         all.removeIf(this::isGone);
+    }
+
+    /** Whether the driver sends {@code KILL} if a connection is aborted during a statement. */
+    boolean killsAtAbort() {
+        return killsAtAbort;
     }
 
     /** Returns true at most once per interval for each connection, and not in its first interval. */

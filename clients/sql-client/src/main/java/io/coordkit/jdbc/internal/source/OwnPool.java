@@ -7,6 +7,8 @@ import io.coordkit.internal.sql.DatabaseStartFailure;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.locks.LockSupport;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -25,7 +27,12 @@ public final class OwnPool extends HikariDataSource implements OwnSource {
 
     private static final Duration CHECK_SERVER_EVERY = Duration.ofSeconds(5);
 
+    /** Longer than the timeout of a statement. */
+    private static final Duration LONGEST_USE = Duration.ofMinutes(2);
+
     private final OpenedConnections opened;
+    private final Threads threads = Threads.ofOpener();
+    private final AtomicBoolean isClosing = new AtomicBoolean();
 
     private OwnPool(HikariConfig config, OpenedConnections opened) {
         super(config);
@@ -60,6 +67,9 @@ public final class OwnPool extends HikariDataSource implements OwnSource {
 
     @Override
     public Connection getConnection() throws SQLException {
+        if (isClosing.get()) {
+            throw new SQLException("The pool " + getPoolName() + " has been closed");
+        }
         Connection connection = super.getConnection();
         try {
             if (!opened.isCheckDue(connection.unwrap(Connection.class), CHECK_SERVER_EVERY)
@@ -88,8 +98,31 @@ public final class OwnPool extends HikariDataSource implements OwnSource {
         }
     }
 
+    /**
+     * Aborts the borrowed connections. But MariaDB's driver would then send {@code KILL}, which makes a waiting commit
+     * visible without its replica. So with that driver, a background thread first waits for their return.
+     */
     @Override
     public void close() {
+        if (isClosing.getAndSet(true)) {
+            return;
+        }
+        if (opened.killsAtAbort() && getHikariPoolMXBean().getActiveConnections() > 0) {
+            threads.start(getPoolName() + "-close", () -> {
+                for (int second = 0;
+                        second < LONGEST_USE.toSeconds()
+                                && getHikariPoolMXBean().getActiveConnections() > 0;
+                        second++) {
+                    LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
+                }
+                closeNow();
+            });
+        } else {
+            closeNow();
+        }
+    }
+
+    private void closeNow() {
         try {
             super.close();
         } finally {

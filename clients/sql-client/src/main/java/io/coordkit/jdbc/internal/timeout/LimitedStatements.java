@@ -22,8 +22,8 @@ import org.jspecify.annotations.Nullable;
  * statement that was cancelled fails, also if the server reports success.
  *
  * <p>If the dialect {@linkplain Dialect#mayCancelCommit forbids it}, a statement that may commit is never ended on the
- * server. Its connection is not aborted either, because MariaDB's driver would send {@code KILL}. Only the connection's
- * own timeout ends such a call. Only {@link #runForUser} is thread-safe.
+ * server. Its connection is not aborted either, because MariaDB's driver would send {@code KILL}. Only the server's
+ * limit for lock waits or the connection's own timeout ends such a call. Only {@link #runForUser} is thread-safe.
  */
 public class LimitedStatements extends Statements {
     private static final String ADVICE = "Look for locked rows, a missing standby, or a network failure";
@@ -73,18 +73,34 @@ public class LimitedStatements extends Statements {
         return commitsEachStatement();
     }
 
+    /** A write that cannot be cancelled would keep its session for the server's whole lock wait, by default 50 s. */
+    @Override
+    protected final String forWrite(String sql) {
+        return dialect().mayCancelCommit() || !mayBeOutsideTransaction() || answerLimit.toMinutes() > 0
+                ? sql
+                : dialect()
+                        .withLockWait(
+                                sql,
+                                RunningCall.allowed(answerLimit).plusMillis(999).toSeconds());
+    }
+
     private <T> T uncancelled(RunningCall mine, Call<T> call) throws SQLException {
         beginCommit();
         try {
             return call.run();
         } catch (SQLException e) {
-            throw mine.isOverdue() && SqlFailureKind.of(e) == SqlFailureKind.LOST_CONNECTION
-                    ? new SQLTimeoutException(
-                            "no answer within " + answerLimit.toMillis() + " ms, so the connection was closed, with an"
-                                    + " unknown result. " + ADVICE,
-                            e.getSQLState(),
-                            e)
-                    : e;
+            SqlFailureKind kind = SqlFailureKind.of(e);
+            if (mine.isOverdue() && kind == SqlFailureKind.LOCK_TIMEOUT) {
+                throw mine.tooLong(ADVICE, new SQLException(e.getMessage(), e)); // not as a conflict, which is repeated
+            }
+            if (mine.isOverdue() && kind == SqlFailureKind.LOST_CONNECTION) {
+                throw new SQLTimeoutException(
+                        "no answer within " + answerLimit.toMillis() + " ms, so the connection was closed, with an"
+                                + " unknown result. " + ADVICE,
+                        e.getSQLState(),
+                        e);
+            }
+            throw e;
         } finally {
             endCommit();
         }

@@ -48,8 +48,12 @@ final class RunningCall {
         this.isAbandoned = isAbandoned;
         this.session = session;
         this.statement = statement;
-        long toEnd = Math.min(TIME_TO_END.toNanos(), answerLimit.toNanos() / 5);
-        this.allowedNanos = Math.min(answerLimit.toNanos() - toEnd, timeLeft.toNanos());
+        this.allowedNanos = Math.min(allowed(answerLimit).toNanos(), timeLeft.toNanos());
+    }
+
+    /** After this time, a call is ended on the server. */
+    static Duration allowed(Duration answerLimit) {
+        return answerLimit.minusNanos(Math.min(TIME_TO_END.toNanos(), answerLimit.toNanos() / 5));
     }
 
     boolean isOverdue() {
