@@ -61,7 +61,7 @@ final class UnknownOnePhaseOutcomes {
 
     private void resolveDue() {
         Map<OpenDatabase, Boolean> isUp = new HashMap<>();
-        for (var each : byGid.entrySet()) {
+        for (var each : Map.copyOf(byGid).entrySet()) {
             String gid = each.getKey();
             Unknown unknown = each.getValue();
             if (!isUp.computeIfAbsent(unknown.database(), database -> answers(database, gid))) {
