@@ -11,8 +11,9 @@ import java.util.zip.CRC32;
  * whatever their version of Coordkit.
  *
  * <p>In the table, a <em>candidate</em> is a lock request. Its id is {@code CLIENT:N+}, or {@code CLIENT:N} in
- * releases 1 to 7. {@code CLIENT} is a name from {@link io.coordkit.lock.spi.ClientNames}. A <em>grant</em> is the number
- * that a candidate gets when it acquires the lock. The names of locks are divided into at most 256 <em>buckets</em>.
+ * releases 1 to 7, which read only its first part. {@code CLIENT} is a name from {@link io.coordkit.lock.spi.ClientNames}.
+ * A <em>grant</em> is the number that a candidate gets when it acquires the lock.
+ * The names of locks are divided into at most 256 <em>buckets</em>.
  *
  * <table>
  * <caption>Keys and channels. {@code b} is the number of the bucket: the low byte of the CRC-32 of the lock's name in

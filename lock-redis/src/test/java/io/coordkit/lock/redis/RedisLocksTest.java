@@ -63,7 +63,7 @@ class RedisLocksTest {
                 Hold hold = locks.mutex("sku:4711").acquire(MAX_WAIT)) {
             String value = redisson.<String>getBucket("ck:{59}:l:sku:4711", StringCodec.INSTANCE)
                     .get();
-            assertThat(value).matches("[a-z0-9-]+[.][0-9]+[.][0-9a-f]{32}:1 " + (hold.token() >> 10));
+            assertThat(value).matches("[a-z0-9-]+[.][0-9]+[.][0-9a-f]{32}:1[+] " + (hold.token() >> 10));
             assertThat(redisson.<String>getBucket("ck:{59}:h", StringCodec.INSTANCE)
                             .get())
                     .isEqualTo(Long.toString(hold.token() >> 10));
@@ -78,7 +78,7 @@ class RedisLocksTest {
                 Hold hold = locks.readWrite("sku:4711").write().acquire(MAX_WAIT)) {
             String writer =
                     server.command("ZRANGE", "ck:{59}:p:sku:4711", "0", "-1").strip();
-            assertThat(writer).matches("[a-z0-9-]+[.][0-9]+[.][0-9a-f]{32}:1");
+            assertThat(writer).matches("[a-z0-9-]+[.][0-9]+[.][0-9a-f]{32}:1[+]");
             assertThat(server.command("ZRANGE", "ck:{59}:v:sku:4711", "0", "-1").strip())
                     .isEqualTo(writer);
             assertThat(server.command("ZSCORE", "ck:{59}:d:sku:4711", writer)).isNotEmpty();

@@ -56,8 +56,9 @@ final class FragileProcess {
             "close", "list", "needAttention", "retry", "finishByHand", "purge", "find", "unfinished", "status", "now");
 
     /** A statement on one of Coordkit's tables, which are named with their schema. */
-    private static final Pattern STATEMENT =
-            Pattern.compile("(INSERT INTO|UPDATE|DELETE FROM|SELECT .* FROM) \\S+\\.(coordkit_\\w+).*", Pattern.DOTALL);
+    private static final Pattern STATEMENT = Pattern.compile(
+            "(?:/\\*.*?\\*/ )?(INSERT INTO|UPDATE|DELETE FROM|SELECT .* FROM) \\S+\\.(coordkit_\\w+).*",
+            Pattern.DOTALL);
 
     /** The point at which a branch commits together with the decision. */
     static final String DECIDING_COMMIT = "last-resource commit";

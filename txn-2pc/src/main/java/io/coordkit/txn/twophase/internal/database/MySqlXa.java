@@ -206,20 +206,15 @@ final class MySqlXa implements XaServer {
 
     @Override
     public boolean endHolder(Statements sql, BranchXid xid) throws SQLException {
-        return (sql.dialect().mayCancelCommit() || !runsXaStatement(sql, xid.connection()))
-                && kill(sql, xid.connection(), LOCK_PREFIX + xid.connection());
-    }
-
-    private static boolean runsXaStatement(Statements sql, long number) throws SQLException {
-        String running = "SELECT 1 FROM information_schema.processlist WHERE id = ? AND info LIKE 'XA %'";
-        return sql.first(row -> true, running, number).isPresent();
+        return kill(sql, xid.connection(), LOCK_PREFIX + xid.connection());
     }
 
     /**
      * Ends the connection with that number if it holds the named lock. Returns false if there is no such connection.
+     * On MariaDB, also returns false while it runs an XA statement, which may be waiting for a replica.
      */
     private static boolean kill(Statements sql, long number, String lock) throws SQLException {
-        if (!holds(sql, number, lock)) {
+        if (!holds(sql, number, lock) || (!sql.dialect().mayCancelCommit() && runsXaStatement(sql, number))) {
             return false;
         }
         try {
@@ -231,6 +226,11 @@ final class MySqlXa implements XaServer {
             }
             throw e;
         }
+    }
+
+    private static boolean runsXaStatement(Statements sql, long number) throws SQLException {
+        String running = "SELECT 1 FROM information_schema.processlist WHERE id = ? AND info LIKE 'XA %'";
+        return sql.first(row -> true, running, number).isPresent();
     }
 
     private static boolean holds(Statements sql, long number, String lock) throws SQLException {

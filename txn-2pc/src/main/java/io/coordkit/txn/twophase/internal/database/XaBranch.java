@@ -45,9 +45,6 @@ public final class XaBranch {
 
     private final AtomicReference<State> state = new AtomicReference<>(State.ACTIVE);
 
-    /** Whether a prepare or a one-phase commit has been sent. */
-    private volatile boolean hasSentVote;
-
     private enum State {
         ACTIVE,
 
@@ -310,7 +307,6 @@ public final class XaBranch {
             }
             if (state.get() != State.PREPARED && !isOver()) {
                 end();
-                hasSentVote = true;
                 guarded(() -> state.set(
                         switch (vote.cast()) {
                             case PREPARED -> State.PREPARED;
@@ -359,7 +355,6 @@ public final class XaBranch {
         acquire();
         try {
             end();
-            hasSentVote = true;
             guarded(() -> connection.xa().commit(xid, true));
             state.set(State.ENDED);
         } finally {
@@ -445,13 +440,11 @@ public final class XaBranch {
     }
 
     /**
-     * Whether the server should be told to end the branch's connection, so that it frees the locks at once. True until the
-     * branch is prepared, unless that could cut short a vote's wait for the replica.
+     * Whether the branch is begun and not prepared yet. The server then rolls it back as soon as it notices that the
+     * connection is closed.
      */
-    boolean mayBeEndedOnServer() {
-        return isActive()
-                || (state.get() == State.IDLE
-                        && (!hasSentVote || connection.session().dialect().mayCancelCommit()));
+    boolean isUnprepared() {
+        return isActive() || state.get() == State.IDLE;
     }
 
     /**

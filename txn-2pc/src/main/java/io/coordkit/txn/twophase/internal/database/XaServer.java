@@ -77,7 +77,7 @@ public interface XaServer {
      * Makes the server end a connection of this process, and the statement that runs on it.
      *
      * @param sql another connection, which sends the command
-     * @return false if the server has ended the connection already
+     * @return false if the server has ended the connection already, or must be left to finish a commit
      */
     boolean endConnection(Statements sql, PooledXa other) throws SQLException;
 
