@@ -75,7 +75,7 @@ final class LateStatements {
             if (method.getName().equals("setObject")) {
                 arguments.add(args[1]);
             }
-            boolean isWrite = method.getName().startsWith("execute") && sql.matches("(.*; )?UPDATE .*");
+            boolean isWrite = method.getName().startsWith("execute") && sql.matches("(.*[;/] )?UPDATE .*");
             Fault fault = isWrite ? next.getAndSet(Fault.NONE) : Fault.NONE;
             if (fault == Fault.HANGS) {
                 failed.set(new Late(source, sql, arguments));
