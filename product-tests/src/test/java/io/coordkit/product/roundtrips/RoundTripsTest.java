@@ -27,7 +27,7 @@ class RoundTripsTest {
             new Row("TCC, one try with a result, until confirmed", 7, 13, UsualCalls::tccWithResult),
             new Row("saga with one step", 3, 6, UsualCalls::sagaWithOneStep),
             new Row("saga with three steps", 7, 16, UsualCalls::sagaWithThreeSteps),
-            new Row("transaction that starts a saga", 4, 6, UsualCalls::startInTransaction),
+            new Row("transaction that starts a saga, on its connection", 4, 5, UsualCalls::startInTransaction),
             new Row("signal, until its saga has ended", 5, 6, UsualCalls::signal),
             new Row("transaction with a message with a key, until deleted", 6, 9, UsualCalls::messageWithKey),
             new Row("the same without a key", 5, 8, UsualCalls::messageWithoutKey),

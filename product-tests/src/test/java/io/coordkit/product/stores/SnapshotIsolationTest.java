@@ -27,17 +27,15 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** With the defaults of MariaDB 11.8, a transaction cannot write a row that has changed since its first read. */
 class SnapshotIsolationTest {
-    private static final Saga<String> SAGA =
-            Saga.named("order", 1, Codec.text()).then(SagaStep.<String>local("tell", (step, text) -> {}));
     private static final SagaSignal<String> PAID = SagaSignal.named("paid", Codec.text());
     private static final Saga<String> WAITING = Saga.named("payment", 1, Codec.text())
             .step(SagaStep.<String, String>signal(PAID, Duration.ofHours(1), (step, text, paid) -> {}));
 
     @ParameterizedTest
-    @ValueSource(strings = {"inbox", "outbox", "sagas", "signal", "cancel", "fence"})
+    @ValueSource(strings = {"inbox", "outbox", "signal", "cancel", "fence"})
     void aConflictInTheCallersTransaction_hasTheStandardState_andRemediesThatWork(String part) throws Exception {
         try (Bookshop shop = new Bookshop(Database.MARIADB);
-                Coordkit kit = Coordkit.on(shop.pool).saga(SAGA).saga(WAITING).open()) {
+                Coordkit kit = Coordkit.on(shop.pool).saga(WAITING).open()) {
             Call call = callOf(part, shop, kit);
 
             assertThatThrownBy(() -> overlap(shop, kit, call, "REPEATABLE READ", "ON"))
@@ -62,7 +60,6 @@ class SnapshotIsolationTest {
         return switch (part) {
             case "inbox" -> (connection, id) -> kit.inbox("pay").once(connection, id, same -> {});
             case "outbox" -> (connection, id) -> outbox.send(connection, "mail", id, Codec.text(), "text");
-            case "sagas" -> (connection, id) -> kit.sagas().start(connection, SAGA, id, "text");
             case "signal" -> (connection, id) -> kit.sagas().signal(connection, "waiting-" + id, PAID, "text");
             case "cancel" ->
                 (connection, id) ->
