@@ -53,6 +53,7 @@ public final class SqlFence {
     private final String find;
     private final int era;
     private final AtomicBoolean warned = new AtomicBoolean();
+    private final AtomicBoolean warnedOfUuid = new AtomicBoolean();
 
     /** The definitions of the table's columns, by their names in lower case. */
     private volatile Map<String, String> columns = Map.of();
@@ -94,8 +95,7 @@ public final class SqlFence {
      *
      * @param key the row's value in the key column
      * @return false if the row has seen a newer token or does not exist. The caller must then write nothing
-     * @throws ConfigurationException if a column is too narrow for tokens, if the row's fence is NULL, or if the key is
-     *     the text of a UUID and its column stores 16 bytes
+     * @throws ConfigurationException if a column is too narrow for tokens, or the row's fence is NULL
      * @throws SQLException from the database
      */
     public boolean enter(Connection connection, String key, Hold hold) throws SQLException {
@@ -128,7 +128,7 @@ public final class SqlFence {
         try {
             boolean isRaised = raise(sql, key, hold.token());
             if (!isRaised) {
-                requireComparable(key);
+                warnOfBinaryUuid(key);
             }
             return isRaised;
         } catch (SQLException e) {
@@ -195,19 +195,24 @@ public final class SqlFence {
         requireColumn(sql, "fence_token", "BIGINT", Long.MAX_VALUE);
     }
 
-    /** Rejects a key that no row can match. The caller would take the result for a lost lock. */
-    private void requireComparable(List<String> key) {
+    /** The caller would take the result for a lost lock. It is only a warning, because the table may have other keys. */
+    private void warnOfBinaryUuid(List<String> key) {
         for (int i = 0; i < key.size(); i++) {
             String column = keyColumns.get(i);
             String type = columns.getOrDefault(column.toLowerCase(Locale.ROOT), "");
             if (UUID_BYTES.matcher(type).matches()
-                    && UUID.matcher(String.valueOf(key.get(i))).matches()) {
-                throw new ConfigurationException("Column " + column + " of table " + table + " stores 16 bytes, but the"
-                        + " fence compares it with the text of a UUID, so it finds no row. Give the fence a key column"
-                        + " with that text. On MySQL, run: ALTER TABLE " + table + " ADD " + column
-                        + "_text CHAR(36) AS"
-                        + " (BIN_TO_UUID(" + column
-                        + ")) STORED UNIQUE. If you store UUIDs with the swap flag, pass it there too");
+                    && UUID.matcher(String.valueOf(key.get(i))).matches()
+                    && !warnedOfUuid.getAndSet(true)) {
+                log.warn(
+                        "Column {} of table {} stores 16 bytes, but the fence compares it with the text of a UUID, so"
+                                + " enter finds no row and returns false. Give the fence a key column with that text. On"
+                                + " MySQL, run: ALTER TABLE {} ADD {}_text CHAR(36) AS (BIN_TO_UUID({})) STORED UNIQUE."
+                                + " If you store UUIDs with the swap flag, pass it there too",
+                        column,
+                        table,
+                        table,
+                        column,
+                        column);
             }
         }
     }

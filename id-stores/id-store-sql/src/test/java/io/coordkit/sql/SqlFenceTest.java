@@ -209,15 +209,23 @@ class SqlFenceTest {
 
     @Test
     void uuidAgainstSixteenBytes_namesTheCause_butOtherKeysWork() throws SQLException {
+        PrintStream before = System.err;
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
         try (Connection connection = connect(false, "BIGINT")) {
+            System.setErr(new PrintStream(log, true, UTF_8));
             run(connection, "ALTER TABLE stock MODIFY sku BINARY(16); UPDATE stock SET sku = 'sixteen-letters!'");
             SqlFence fence = new SqlFence("stock", "sku", 0);
 
-            assertThatThrownBy(() -> fence.enter(connection, "00000000-0000-0000-0000-000000004711", hold(TOKEN)))
-                    .isInstanceOf(ConfigurationException.class)
-                    .hasMessageContainingAll("sku", "16 bytes", "UUID");
             assertThat(fence.enter(connection, "absent", hold(TOKEN))).isFalse();
             assertThat(fence.enter(connection, "sixteen-letters!", hold(TOKEN))).isTrue();
+            assertThat(log.toString(UTF_8)).doesNotContain("16 bytes");
+            for (int call = 0; call < 2; call++) {
+                assertThat(fence.enter(connection, "00000000-0000-0000-0000-000000004711", hold(TOKEN)))
+                        .isFalse();
+            }
+        } finally {
+            System.setErr(before);
         }
+        assertThat(log.toString(UTF_8)).containsOnlyOnce("Column sku of table stock stores 16 bytes");
     }
 }
