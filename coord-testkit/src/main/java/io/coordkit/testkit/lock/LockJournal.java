@@ -15,7 +15,7 @@ import java.util.Map;
 
 /**
  * A file in which several processes record when they have acquired a lock and when they are about to release it.
- * Appending a short line is atomic, so the lines are in the order of the events.
+ * Appends of short lines do not interleave, so the lines are in the order of the events.
  */
 final class LockJournal {
     private final Path file;
@@ -53,11 +53,14 @@ final class LockJournal {
         }
     }
 
+    /** Leaves out a line that another process is still appending. */
     List<Line> lines() {
         try {
-            return Files.exists(file)
-                    ? Files.readAllLines(file).stream().map(Line::parse).toList()
-                    : List.of();
+            String text = Files.exists(file) ? Files.readString(file) : "";
+            return text.substring(0, text.lastIndexOf('\n') + 1)
+                    .lines()
+                    .map(Line::parse)
+                    .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
