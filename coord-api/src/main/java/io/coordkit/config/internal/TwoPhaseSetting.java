@@ -15,6 +15,10 @@ public final class TwoPhaseSetting {
     public static final Setting<Boolean> LAST_RESOURCE = TABLE.flag("last-resource", true)
             .help("Whether a branch in the log's PostgreSQL database [commits with the"
                     + " decision](transactions.md#last-resource-commit), instead of being prepared");
+    public static final Setting<Boolean> KEEP_LOCKS = TABLE.flag("keep-locks", true)
+            .help("Whether a MySQL branch that has changed nothing [keeps its row"
+                    + " locks](../guides/two-phase-commit.md#mysql-8-mariadb-1011-or-later) during local work and"
+                    + " participants' prepares");
     public static final Setting<Boolean> LAZY_BEGIN = TABLE.flag("lazy-begin", false)
             .help("Whether a transaction on PostgreSQL [begins with its first"
                     + " statement](transactions.md#lazy-begin), which saves a round trip for each database");

@@ -23,12 +23,14 @@ import org.slf4j.LoggerFactory;
  * @param onePhase commits transactions that use only one database; null to commit them in two phases as well
  * @param unknown null if {@code onePhase} is
  * @param lastResource whether a branch in the log's database may commit together with the decision
+ * @param keepLocks false if the application never relies on the locks of a branch that has changed nothing
  */
 record CommitPlanner(
         CoordinatorEngine coordinator,
         @Nullable OnePhaseCommit onePhase,
         @Nullable UnknownOnePhaseOutcomes unknown,
-        boolean lastResource) {
+        boolean lastResource,
+        boolean keepLocks) {
     private static final Logger log = LoggerFactory.getLogger(CommitPlanner.class);
 
     /**
@@ -60,7 +62,8 @@ record CommitPlanner(
     private <T> CommitPlan<T> withVotes(XaTransaction tx, @Nullable DecisionWriter<T> withWork) {
         List<TxnBranch> all = tx.endBranches();
         List<XaBranch> others = new ArrayList<>(tx.inDatabases());
-        VotePlan prepare = VotePlan.prepare(tx::timeLeft, withWork != null || all.size() > others.size());
+        boolean workFollows = withWork != null || all.size() > others.size();
+        VotePlan prepare = VotePlan.prepare(tx::timeLeft, keepLocks && workFollows);
         Optional<LogLocation> location =
                 lastResource && withWork == null ? coordinator.logLocation(all) : Optional.empty();
         for (XaBranch branch : tx.inDatabases()) {

@@ -98,7 +98,8 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
                 coordinator,
                 onePhase,
                 onePhase == null ? null : new UnknownOnePhaseOutcomes(onePhase, coordinator, options.resolveAfter),
-                options.lastResource);
+                options.lastResource,
+                options.keepLocks);
         this.scans = scans;
         this.scheduler = scheduler;
         this.purges = Purge.loop(
@@ -198,6 +199,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
         private Duration resolveAfter = Duration.ofSeconds(30);
         private boolean lazyBegin;
         private boolean lastResource = TwoPhaseSetting.LAST_RESOURCE.byDefault();
+        private boolean keepLocks = TwoPhaseSetting.KEEP_LOCKS.byDefault();
 
         private Builder() {
             // Short, because the name is part of the XA ids.
@@ -299,6 +301,16 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
          */
         public Builder lastResource(boolean isUsed) {
             lastResource = isUsed;
+            return this;
+        }
+
+        /**
+         * Sets whether a MySQL branch that has changed nothing keeps its row locks until the decision, which it does by
+         * default. If local work or a participant follows the body, each MySQL branch writes a marker row for that. Set
+         * false only if none of them relies on rows that the body has locked without changing them.
+         */
+        public Builder keepLocks(boolean areKept) {
+            keepLocks = areKept;
             return this;
         }
 

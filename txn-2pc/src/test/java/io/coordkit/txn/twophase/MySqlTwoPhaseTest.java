@@ -15,6 +15,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import javax.sql.XAConnection;
@@ -114,6 +115,26 @@ class MySqlTwoPhaseTest extends TwoPhaseContract {
 
             assertThat(Statements.on(root).list(row -> row.getString(1), "SELECT home FROM coordkit_xa_resource"))
                     .noneMatch(home -> home.startsWith("lock "));
+        }
+    }
+
+    @Test
+    void withoutKeepLocks_aReaderWithLocalWork_commitsWhileADumpLocksItsDatabase() throws Exception {
+        TwoPhase coordinator = open(builder("first").keepLocks(false));
+
+        try (Connection dump = DriverManager.getConnection(((MysqlXADataSource) stock.source()).getUrl())) {
+            execute(dump, "LOCK TABLES item READ, coordkit_xa_resource READ");
+
+            List<Integer> count = coordinator
+                    .begin(gid)
+                    .timeout(Duration.ofSeconds(20))
+                    .run(
+                            tx -> Statements.on(tx.connection("stock"))
+                                    .list(row -> row.getInt(1), "SELECT COUNT(*) FROM item"),
+                            (connection, value) -> {})
+                    .orElseThrow();
+
+            assertThat(count).containsExactly(0);
         }
     }
 
