@@ -2,6 +2,7 @@ package io.coordkit.txn.twophase.internal.database;
 
 import static java.util.Objects.requireNonNull;
 
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.runner.CommitBlocker;
 import io.coordkit.jdbc.internal.runner.RestrictedConnection;
@@ -270,7 +271,11 @@ public final class XaBranch {
         try {
             marker.write(connection.session());
         } catch (SQLException | RuntimeException e) { // drivers throw both
-            throw rolledBack("it cannot keep its locks: " + e.getMessage(), e);
+            throw rolledBack(
+                    "it could not write the marker row that keeps its locks. Look for a dump that locks tables. If the"
+                            + " branch needs no locks, call readOnly(...) on the transaction. Cause: "
+                            + SqlFailureKind.reason(e),
+                    e);
         }
     }
 
