@@ -18,6 +18,7 @@ if ! [ -d /var/lib/mysql/mysql ]; then
     init=/var/lib/mysql-init.sql
     root=$(quoted "$MYSQL_ROOT_PASSWORD")
     {
+        echo "SET sql_log_bin = 0;" # a replica has created the same accounts itself
         echo "CREATE USER 'root'@'${MYSQL_ROOT_HOST:-%}' IDENTIFIED BY $root;"
         echo "GRANT ALL ON *.* TO 'root'@'${MYSQL_ROOT_HOST:-%}' WITH GRANT OPTION;"
         if [ -n "${MYSQL_DATABASE:-}" ]; then

@@ -13,5 +13,6 @@ RUN postgres --version | grep "[ =]$VERSION\b"
 COPY docker-entrypoint.sh /
 LABEL io.coordkit.stand-in="conda-forge"
 EXPOSE 5432
+STOPSIGNAL SIGINT
 ENTRYPOINT ["/docker-entrypoint.sh"]
 CMD ["postgres"]

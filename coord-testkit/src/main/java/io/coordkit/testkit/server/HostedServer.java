@@ -39,6 +39,17 @@ abstract class HostedServer implements TestServer {
         }
     }
 
+    /** Waits until all these servers accept requests, and returns them. If one wait fails, closes all of them. */
+    static <S extends HostedServer> List<S> awaitAll(List<S> servers) {
+        try {
+            servers.forEach(HostedServer::awaitReady);
+            return servers;
+        } catch (RuntimeException e) {
+            servers.forEach(HostedServer::close);
+            throw e;
+        }
+    }
+
     /** Takes over a server that was already started. Call {@link #awaitReady} before the server is used. */
     HostedServer(ServerHost host, int port) {
         this.host = host;

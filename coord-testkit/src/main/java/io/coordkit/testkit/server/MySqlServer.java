@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
 /**
@@ -88,12 +89,29 @@ public final class MySqlServer extends SqlServer {
     /** Starts a container with additional environment variables. */
     static MySqlServer startInContainer(Map<String, String> more, String... options) {
         int port = FreePort.find();
+        return ready(begin(SharedNetwork.of(List.of(port)), port, more, options));
+    }
+
+    /**
+     * Starts two servers that can reach each other.
+     *
+     * @param options gives the options of the servers 1 and 2
+     */
+    static List<SqlServer> startPair(IntFunction<String[]> options) {
+        if (!ServerSources.here().inContainer(ServerKind.MYSQL)) {
+            return forEach(List.of(1, 2), id -> startWith(options.apply(id)));
+        }
+        List<Integer> ports = List.of(FreePort.find(), FreePort.find());
+        SharedNetwork network = SharedNetwork.of(ports);
+        return awaitAll(forEach(List.of(1, 2), id -> begin(network, ports.get(id - 1), Map.of(), options.apply(id))));
+    }
+
+    private static MySqlServer begin(SharedNetwork network, int port, Map<String, String> more, String... options) {
         Map<String, String> environment = new HashMap<>(ENVIRONMENT);
         environment.putAll(more);
-        SharedNetwork network = SharedNetwork.of(List.of(port));
         List<String> command = command("mysqld", port, network.listenAddress(), options);
         ServerHost host = new ContainerHost(ServerKind.MYSQL, command, environment, Map.of(), network);
-        return ready(new MySqlServer(host, port, CREDENTIALS));
+        return new MySqlServer(host, port, CREDENTIALS);
     }
 
     /**

@@ -6,6 +6,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * Creates the data directories of new PostgreSQL servers.
@@ -18,6 +19,11 @@ final class PostgreSqlData {
     /** The default method to check passwords, SCRAM, would take most of the processor time of a short connection. */
     private static final List<String> FORMAT =
             List.of("--username=" + PostgreSqlServer.USER, "--auth=md5", "--encoding=UTF8", "--no-locale", "--no-sync");
+
+    private static final List<String> STANDBY =
+            List.of("--write-recovery-conf", "--checkpoint=fast", "--no-manifest", "--no-sync");
+    private static final List<String> AS_OWNER =
+            List.of("setpriv", "--reuid=" + OWNER, "--regid=" + OWNER, "--init-groups");
 
     private PostgreSqlData() {}
 
@@ -61,24 +67,30 @@ final class PostgreSqlData {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        ServerProcess.run(
-                asOwner(
-                        PostgreSqlProcess.program("pg_basebackup").toString(),
-                        "--pgdata=" + in(directory),
-                        "--dbname=host=127.0.0.1 port=%d user=%s password=%s"
-                                .formatted(primary.port(), PostgreSqlServer.USER, PostgreSqlServer.PASSWORD),
-                        "--write-recovery-conf",
-                        "--checkpoint=fast",
-                        "--no-manifest",
-                        "--no-sync"),
-                directory);
+        List<String> command = asOwner(
+                PostgreSqlProcess.program("pg_basebackup").toString(),
+                "--pgdata=" + in(directory),
+                "--dbname=" + StreamingReplication.connectionTo(primary));
+        command.addAll(STANDBY);
+        ServerProcess.run(command, directory);
+    }
+
+    /** The command of a container that copies a running server once, and follows it. The caller appends settings. */
+    static List<String> standbyInContainer(SqlServer primary) {
+        String script = "[ -d %1$s ] || pg_basebackup --pgdata=%1$s --dbname='%2$s' %3$s; exec postgres -D %1$s \"$@\""
+                .formatted(
+                        "/var/lib/postgresql/standby",
+                        StreamingReplication.connectionTo(primary),
+                        String.join(" ", STANDBY));
+        return Stream.concat(AS_OWNER.stream(), Stream.of("sh", "-ec", script, "sh"))
+                .toList();
     }
 
     /** A command that runs as the owner of the data. */
     static List<String> asOwner(String... command) {
         List<String> whole = new ArrayList<>();
         if (TemporaryDirectory.IS_ROOT) {
-            whole.addAll(List.of("setpriv", "--reuid=" + OWNER, "--regid=" + OWNER, "--init-groups"));
+            whole.addAll(AS_OWNER);
         }
         whole.addAll(List.of(command));
         return whole;

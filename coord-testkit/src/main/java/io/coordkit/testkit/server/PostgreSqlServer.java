@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.function.BiConsumer;
+import java.util.function.UnaryOperator;
 
 /**
  * A PostgreSQL server for tests, on the loopback interface. Its data is deleted with the server. Its buffers are small,
@@ -61,20 +62,53 @@ public final class PostgreSqlServer extends SqlServer {
     public static PostgreSqlServer start(String... options) {
         if (ServerSources.here().inContainer(ServerKind.POSTGRESQL, options)) {
             int port = FreePort.find();
-            SharedNetwork network = SharedNetwork.of(List.of(port));
-            List<String> command = new ArrayList<>(List.of("postgres"));
-            command.addAll(settings(port, network.listenAddress(), options));
-            // Without the option, the image accepts every password from its own address, which tests may use.
-            Map<String, String> environment =
-                    Map.of("POSTGRES_PASSWORD", PASSWORD, "POSTGRES_INITDB_ARGS", "--auth-host=scram-sha-256");
-            ServerHost host = new ContainerHost(ServerKind.POSTGRESQL, command, environment, Map.of(), network);
-            return ready(new PostgreSqlServer(host, port, CREDENTIALS));
+            return startContainer(SharedNetwork.of(List.of(port)), port, List.of("postgres"), options);
         }
         return startProcess(PostgreSqlData::create, options);
     }
 
+    /** Starts a primary and its streaming standby, in containers or as processes, as {@link #start} would. */
+    static List<SqlServer> startPair() {
+        if (!ServerSources.here().inContainer(ServerKind.POSTGRESQL)) {
+            return startProcessPair();
+        }
+        int port = FreePort.find();
+        int standbyPort = FreePort.find();
+        SharedNetwork network = SharedNetwork.of(List.of(port, standbyPort));
+        return pair(
+                startContainer(network, port, List.of("postgres")),
+                primary -> startContainer(network, standbyPort, PostgreSqlData.standbyInContainer(primary)));
+    }
+
+    /** As {@link #startPair}, but always as processes. */
+    static List<SqlServer> startProcessPair() {
+        return pair(
+                startProcess(PostgreSqlData::create),
+                primary -> startProcess((version, directory) -> PostgreSqlData.createStandbyOf(primary, directory)));
+    }
+
+    private static List<SqlServer> pair(SqlServer primary, UnaryOperator<SqlServer> startStandby) {
+        try {
+            return List.of(primary, startStandby.apply(primary));
+        } catch (RuntimeException e) {
+            primary.close();
+            throw e;
+        }
+    }
+
+    private static PostgreSqlServer startContainer(
+            SharedNetwork network, int port, List<String> program, String... options) {
+        List<String> command = new ArrayList<>(program);
+        command.addAll(settings(port, network.listenAddress(), options));
+        // Without the option, the image accepts every password from its own address, which tests may use.
+        Map<String, String> environment =
+                Map.of("POSTGRES_PASSWORD", PASSWORD, "POSTGRES_INITDB_ARGS", "--auth-host=scram-sha-256");
+        ServerHost host = new ContainerHost(ServerKind.POSTGRESQL, command, environment, Map.of(), network);
+        return ready(new PostgreSqlServer(host, port, CREDENTIALS));
+    }
+
     /** @param createData see {@link PostgreSqlProcess#begin} */
-    static PostgreSqlServer startProcess(BiConsumer<String, Path> createData, String... options) {
+    private static PostgreSqlServer startProcess(BiConsumer<String, Path> createData, String... options) {
         int port = FreePort.find();
         ServerHost host = PostgreSqlProcess.begin(settings(port, "127.0.0.1", options), createData);
         return ready(new PostgreSqlServer(host, port, CREDENTIALS));

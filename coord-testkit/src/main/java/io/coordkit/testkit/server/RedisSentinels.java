@@ -95,7 +95,7 @@ public final class RedisSentinels implements TestService {
         RedisAddresses addresses = RedisAddresses.find(REPLICAS + 1 + SENTINELS, certificates, common);
         RedisServer primary = RedisServer.begin(addresses, common);
         List<RedisServer> servers = new ArrayList<>(List.of(primary));
-        RedisServer.awaitAll(servers);
+        HostedServer.awaitAll(servers);
         int port = primary.peerPort();
         for (int i = 0; i < REPLICAS; i++) {
             servers.add(RedisServer.begin(
@@ -113,7 +113,8 @@ public final class RedisSentinels implements TestService {
                 .mapToObj(i -> RedisServer.beginSentinel(addresses, watch))
                 .toList();
         RedisSentinels all = new RedisSentinels(servers, sentinels);
-        RedisServer.awaitAll(Stream.concat(servers.stream(), sentinels.stream()).toList());
+        HostedServer.awaitAll(
+                Stream.concat(servers.stream(), sentinels.stream()).toList());
         try {
             Await.until(all::isComplete, START_TIMEOUT, all + " to know each other");
             return all;

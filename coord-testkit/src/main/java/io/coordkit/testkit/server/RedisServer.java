@@ -117,9 +117,7 @@ public final class RedisServer extends HostedServer {
      */
     static List<RedisServer> startSeveral(int count, @Nullable TestCertificates certificates, String... options) {
         RedisAddresses addresses = RedisAddresses.find(count, certificates, options);
-        List<RedisServer> servers = forEach(Collections.nCopies(count, options), own -> begin(addresses, own));
-        awaitAll(servers);
-        return servers;
+        return awaitAll(forEach(Collections.nCopies(count, options), own -> begin(addresses, own)));
     }
 
     /** Starts a server without waiting until it is ready. */
@@ -232,15 +230,6 @@ public final class RedisServer extends HostedServer {
 
     private static String[] concat(List<String> first, String... second) {
         return Stream.concat(first.stream(), Stream.of(second)).toArray(String[]::new);
-    }
-
-    static void awaitAll(List<RedisServer> servers) {
-        try {
-            servers.forEach(RedisServer::awaitReady);
-        } catch (RuntimeException e) {
-            servers.forEach(RedisServer::close);
-            throw e;
-        }
     }
 
     /** The URI, for example {@code redis://127.0.0.1:40123}. */
