@@ -2,6 +2,7 @@ package io.coordkit.zookeeper.internal;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.logging.LogText;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
 import org.apache.curator.framework.CuratorFramework;
@@ -23,7 +24,7 @@ public final class ZooKeeperChecks {
         try {
             if (!curator.blockUntilConnected((int) CONNECT_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)) {
                 throw new BackendUnreachableException(
-                        name(curator) + " did not answer within " + CONNECT_TIMEOUT, null);
+                        name(curator) + " did not answer within " + LogText.duration(CONNECT_TIMEOUT), null);
             }
         } catch (InterruptedException e) {
             throw interrupted(curator, e);

@@ -290,7 +290,7 @@ final class LockDriver implements LockEffects {
                                 + " token refuse its writes",
                         label(),
                         ownership.token(),
-                        client.timing.since(ownership.since()),
+                        LogText.duration(client.timing.since(ownership.since())),
                         reason);
         // In the store, the lock may still belong to this client. It is released there after the onLost actions, or
         // after one TTL if they take longer. The actions of a lease may rely on the rest of that lease.

@@ -159,9 +159,9 @@ final class LockRequest {
 
     /** Returns the error for a lock that had already expired when the store's answer arrived. */
     Throwable tooLate(Answer.Granted granted) {
-        return new IllegalStateException("the store answered " + sinceSent()
-                + " after the request, but grants the lock for only " + granted.validFor()
-                + ". Either the TTL of " + timing.ttl()
+        return new IllegalStateException("the store answered " + LogText.duration(sinceSent())
+                + " after the request, but grants the lock for only " + LogText.duration(granted.validFor())
+                + ". Either the TTL of " + LogText.duration(timing.ttl())
                 + " is shorter than the round trip, or this process was paused. Set a TTL of several round trips");
     }
 
