@@ -37,7 +37,7 @@ test-platforms: ## repeat rules on further servers, clients and frameworks, on t
 	scripts/run-tests -Pplatforms
 	scripts/test-oldest-clients
 
-conformance: maven ## run all contracts on servers in containers, or on local ones without Docker; BACKEND=lock-etcd checks one backend; VERSIONS=oldest chooses the oldest servers; CONFORMANCE=--short leaves out repetitions
+conformance: maven ## run all contracts on servers in containers, or on local ones without Docker; BACKEND=lock-etcd checks one backend, and BACKEND=facade runs the bank test; VERSIONS=oldest chooses the oldest servers; CONFORMANCE=--short leaves out repetitions
 	scripts/conformance $(CONFORMANCE)
 
 conformance-table: ## write the table of docs/guides/conformance.md from the results of full runs with VERSIONS=newest and VERSIONS=oldest
@@ -54,6 +54,7 @@ soak: ## run everything at full size and with new seeds, then make faults and ma
 	$(if $(SOAK),,$(MAKE) compatibility)
 	$(if $(SOAK),,$(MAKE) faults FAULTS=$(or $(FAULTS),PT10M))
 	$(if $(SOAK),,$(MAKE) conformance)
+	$(if $(SOAK),,$(MAKE) conformance BACKEND=facade ROUNDS=6 SEED=$$(date +%s))
 
 faults: ## test locks and their peers under faults, repeatedly for FAULTS=PT10M per lock, and print the table of docs/contributors/guarantees.md; SERVERS=containers uses containers
 	scripts/install-test-servers

@@ -169,7 +169,7 @@ public final class Conformance implements BeforeAllCallback, AfterAllCallback, T
         }
         return String.join(" ", names)
                 .replaceAll(
-                        "(Lock|Range|Worker|TxnLog|Guard|Coordinator|Call|Crowd|LateMessages|Processes|Threads|TwoPhase|XaParticipant|Surroundings)?(Contract)?Test",
+                        "(Facade|Lock|Range|Worker|TxnLog|Guard|Coordinator|Call|Crowd|LateMessages|Processes|Threads|TwoPhase|XaParticipant|Surroundings)?(Contract)?Test",
                         "")
                 .replaceAll("(?<=[a-z0-9])(?=[A-Z])", " ")
                 .replace("Maria Db", "MariaDB")
@@ -177,6 +177,6 @@ public final class Conformance implements BeforeAllCallback, AfterAllCallback, T
                 .replace("Postgre Sql", "PostgreSQL")
                 .replaceAll("\\bSql\\b", "SQL")
                 .replace("Zoo Keeper", "ZooKeeper")
-                .replaceAll("^Etcd", "etcd");
+                .replaceAll("\\bEtcd\\b", "etcd");
     }
 }

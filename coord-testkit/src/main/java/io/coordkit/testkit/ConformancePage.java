@@ -41,7 +41,8 @@ final class ConformancePage {
             Map.entry("XaParticipant", "XA participants"),
             Map.entry("Saga", "Sagas"),
             Map.entry("Outbox", "Transactional outbox"),
-            Map.entry("Surroundings", "The application's own pool, schema and account"));
+            Map.entry("Surroundings", "The application's own pool, schema and account"),
+            Map.entry("Facade", "The bank test of the facade"));
 
     private final ConformanceMatrix oldest;
     private final ConformanceMatrix newest;

@@ -36,6 +36,7 @@ public final class TcpProxy implements AutoCloseable {
     private boolean requestsHeld;
     private boolean repliesHeld;
     private boolean repliesLost;
+    private volatile long requestDelayNanos;
     private volatile long replyDelayNanos;
     private final AtomicLong requested = new AtomicLong();
 
@@ -121,7 +122,12 @@ public final class TcpProxy implements AutoCloseable {
         replyDelayNanos = delay.toNanos();
     }
 
-    /** Ends all simulated failures. Only the delay of replies stays. */
+    /** From now on, waits for the given time before it passes on each part of a request that it has read. */
+    public void delayRequests(Duration delay) {
+        requestDelayNanos = delay.toNanos();
+    }
+
+    /** Ends all simulated failures. Only the delays stay. */
     public void mend() {
         become(false, false, false);
         links.stream().filter(link -> link.lostBytes).forEach(Link::end);
@@ -222,6 +228,7 @@ public final class TcpProxy implements AutoCloseable {
                 InputStream in = client.getInputStream();
                 for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
                     requested.addAndGet(count);
+                    TimeUnit.NANOSECONDS.sleep(requestDelayNanos);
                     passRequest();
                     if (!forgotten) {
                         server.getOutputStream().write(buffer, 0, count);

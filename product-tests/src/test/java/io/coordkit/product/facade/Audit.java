@@ -1,0 +1,121 @@
+package io.coordkit.product.facade;
+
+import static java.util.stream.Collectors.groupingBy;
+
+import io.coordkit.product.facade.Books.Account;
+import io.coordkit.product.facade.Event.Action;
+import io.coordkit.product.facade.Finding.Check;
+import io.coordkit.product.facade.History.Told;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+
+/** Judges the bank only by its business tables, and by what its callers were told. It never asks Coordkit. */
+final class Audit {
+    private final List<Finding> findings = new ArrayList<>();
+
+    private Audit() {}
+
+    static List<Finding> of(Books books, List<History> histories) {
+        Audit audit = new Audit();
+        audit.checkIds(histories);
+        audit.checkOutcomes(books, histories);
+        audit.checkBalances(books);
+        audit.checkNothingIsOpen(books);
+        return audit.findings;
+    }
+
+    private void checkIds(List<History> histories) {
+        Map<Long, Transfer> byReference = new HashMap<>();
+        for (History history : histories) {
+            Transfer transfer = history.transfer();
+            if (history.count(Action.ORDERED) > 1) {
+                findings.add(
+                        new Finding(Check.UNIQUE_IDS, transfer.number(), "has a segment ID that was issued twice"));
+            }
+            Transfer other = byReference.put(transfer.reference(), transfer);
+            if (other != null) {
+                findings.add(
+                        new Finding(Check.UNIQUE_IDS, transfer.number(), "has the Snowflake ID of " + other.gid()));
+            }
+        }
+    }
+
+    private void checkOutcomes(Books books, List<History> histories) {
+        Map<Long, List<Books.Entry>> unexplained =
+                new HashMap<>(books.entries().stream().collect(groupingBy(Books.Entry::transfer)));
+        for (History history : histories) {
+            Transfer transfer = history.transfer();
+            List<Books.Entry> entries = unexplained.getOrDefault(transfer.number(), List.of());
+            unexplained.remove(transfer.number());
+            Told told = history.told();
+            if (told == Told.COMMITTED && history.count(Action.ABORTED) > 0) {
+                findings.add(new Finding(Check.OUTCOMES, transfer.number(), "was told both COMMITTED and ABORTED"));
+            } else if (!agree(told, transfer, entries)) {
+                String found = "was told %s, and has %d debits and %d credits"
+                        .formatted(
+                                told,
+                                count(entries, transfer, transfer.from()),
+                                count(entries, transfer, transfer.to()));
+                findings.add(new Finding(Check.OUTCOMES, transfer.number(), found));
+            }
+        }
+        unexplained.keySet().forEach(number -> findings.add(new Finding(Check.OUTCOMES, number, "was never ordered")));
+    }
+
+    private static boolean agree(Told told, Transfer transfer, List<Books.Entry> entries) {
+        boolean isWhole = entries.size() == 2
+                && transfer.accounts().stream().allMatch(account -> count(entries, transfer, account) == 1);
+        return switch (told) {
+            case COMMITTED -> isWhole;
+            case ABORTED, EXCEPTION -> entries.isEmpty();
+            case UNKNOWN -> isWhole || entries.isEmpty();
+        };
+    }
+
+    private static long count(List<Books.Entry> entries, Transfer transfer, int account) {
+        return entries.stream()
+                .filter(entry -> entry.account() == account && entry.cents() == transfer.changeOf(account))
+                .count();
+    }
+
+    /** Two lost updates can cancel out in the sum. So each entry must also continue the one before it. */
+    private void checkBalances(Books books) {
+        for (Account account : books.accounts()) {
+            long balance = Books.OPENING_BALANCE;
+            String source = "the opening";
+            for (Books.Entry entry : books.entries()) {
+                if (entry.account() == account.id()) {
+                    if (entry.balance() != balance + entry.cents()) {
+                        String lost = "lost an update of account %d: it began with %d, but %s had left %d"
+                                .formatted(account.id(), entry.balance() - entry.cents(), source, balance);
+                        findings.add(new Finding(Check.BALANCES, entry.transfer(), lost));
+                    }
+                    balance = entry.balance();
+                    source = "transfer-" + entry.transfer();
+                }
+            }
+            if (account.balance() != balance) {
+                String wrong = "Account %d has %d, but %s had left %d";
+                findings.add(
+                        new Finding(Check.BALANCES, wrong.formatted(account.id(), account.balance(), source, balance)));
+            }
+        }
+        long sum = books.accounts().stream().mapToLong(Account::balance).sum();
+        if (sum != Books.SUM) {
+            findings.add(new Finding(Check.BALANCES, "All accounts have " + sum + " instead of " + Books.SUM));
+        }
+    }
+
+    private void checkNothingIsOpen(Books books) {
+        for (Account account : books.accounts()) {
+            if (account.reserved() != 0) {
+                findings.add(new Finding(
+                        Check.NOTHING_OPEN,
+                        "Account " + account.id() + " still has " + account.reserved() + " reserved"));
+            }
+        }
+        books.prepared().forEach(xid -> findings.add(new Finding(Check.NOTHING_OPEN, xid + " is still prepared")));
+    }
+}

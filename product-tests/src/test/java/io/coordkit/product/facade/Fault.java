@@ -1,0 +1,176 @@
+package io.coordkit.product.facade;
+
+import io.coordkit.product.facade.BankProcess.Command;
+import io.coordkit.testkit.server.SqlEndpoint;
+import io.coordkit.testkit.server.TcpProxy;
+import io.coordkit.testkit.server.TestServer;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Random;
+import java.util.function.Consumer;
+
+/** What goes wrong while the bank works. */
+public enum Fault {
+    KILL {
+        @Override
+        String cause(Deployment bank) {
+            Machine victim = bank.anyMachine();
+            victim.close();
+            bank.redirectCustomersOf(victim);
+            bank.machines.remove(victim);
+            bank.startMachine();
+            return "kill -9 of a process";
+        }
+    },
+    PAUSE {
+        @Override
+        String cause(Deployment bank) {
+            Machine victim = bank.anyMachine();
+            victim.process.pause();
+            bank.redirectCustomersOf(victim);
+            sleep(BEYOND_LEASES);
+            victim.process.resume();
+            return "Pause of a process";
+        }
+    },
+    PARTITION {
+        @Override
+        String cause(Deployment bank) {
+            Machine victim = bank.anyMachine();
+            victim.network.forEach(TcpProxy::cut);
+            bank.redirectCustomersOf(victim);
+            sleep(BEYOND_LEASES);
+            victim.network.forEach(TcpProxy::mend);
+            return "Partition of a process";
+        }
+    },
+    /** The stores execute requests, but the connections end before the replies arrive. */
+    CUT_CONNECTIONS {
+        @Override
+        String cause(Deployment bank) {
+            for (int burst = 0; burst < 3; burst++) {
+                bank.machines.forEach(machine -> machine.network.forEach(TcpProxy::dropReplies));
+                sleep(Duration.ofMillis(300));
+                bank.machines.forEach(machine -> machine.network.forEach(TcpProxy::mend));
+                sleep(Duration.ofSeconds(1));
+            }
+            return "Cut connections";
+        }
+    },
+    RESTART_LOCK_STORE {
+        @Override
+        String cause(Deployment bank) {
+            bank.stores.locks.forEach(TestServer::restart);
+            return "Restart of the lock store";
+        }
+    },
+    RESTART_NORTH {
+        @Override
+        String cause(Deployment bank) {
+            bank.stores.north.restartPrimary();
+            return "Restart of north";
+        }
+    },
+    RESTART_SOUTH {
+        @Override
+        String cause(Deployment bank) {
+            bank.stores.south.restartPrimary();
+            return "Restart of south";
+        }
+    },
+    /** As the manual describes it. */
+    SWITCHOVER {
+        @Override
+        String cause(Deployment bank) {
+            return "Switchover of " + switchOver(bank, SqlEndpoint::fenceAndPromote);
+        }
+    },
+    /** As tools do it that only set {@code read_only}, so that the old primary keeps its connections. */
+    READ_ONLY_SWITCHOVER {
+        @Override
+        String cause(Deployment bank) {
+            return "Switchover of " + switchOver(bank, SqlEndpoint::promote) + " (read_only)";
+        }
+    },
+    STALLED_REPLICA {
+        @Override
+        String cause(Deployment bank) {
+            SqlEndpoint database = bank.stores.failing;
+            database.stallReplica();
+            sleep(Duration.ofSeconds(20));
+            database.resumeReplica();
+            return "Stalled replica of " + bank.stores.nameOf(database);
+        }
+    },
+    /** In half of the cases, the primary dies with commits that its replica has never received. */
+    FAILOVER {
+        @Override
+        String cause(Deployment bank) {
+            SqlEndpoint database = bank.stores.failing;
+            if (bank.random.nextBoolean()) {
+                database.stallReplica();
+                sleep(Duration.ofSeconds(1));
+            }
+            database.failOver();
+            return "Failover of " + bank.stores.nameOf(database);
+        }
+    },
+    DUMP {
+        @Override
+        String cause(Deployment bank) {
+            try (PlainDump dump = new PlainDump(bank.stores.north.primary(), bank.database)) {
+                bank.expect(dump::hasEnded, "The plain dump does not end");
+            }
+            return "Plain dump of north";
+        }
+    };
+
+    /** Longer than the locks and leases of {@link Mode#FENCED}. */
+    private static final Duration BEYOND_LEASES = Duration.ofSeconds(5);
+
+    /** Returns the title of this fault when it is over. */
+    abstract String cause(Deployment bank);
+
+    /** Each fault once, in a random order. */
+    static List<Fault> plan(Stack stack, boolean isReadOnlySwitchover, Random random) {
+        List<Fault> plan = new ArrayList<>(List.of(values()));
+        Collections.shuffle(plan, random);
+        plan.remove(stack.isMySql() && isReadOnlySwitchover ? SWITCHOVER : READ_ONLY_SWITCHOVER);
+        if (!stack.isMySql() || !PlainDump.isInstalled()) {
+            plan.remove(DUMP); // that of PostgreSQL blocks no write
+        }
+        int stall = plan.indexOf(STALLED_REPLICA);
+        int failover = plan.indexOf(FAILOVER);
+        if (failover < stall) { // a failover leaves no replica
+            Collections.swap(plan, stall, failover);
+        }
+        return plan;
+    }
+
+    /** Begins when a transfer has written to the old primary, but not prepared yet. Returns the database's name. */
+    private static String switchOver(Deployment bank, Consumer<SqlEndpoint> promotion) {
+        Machine slow = bank.anyMachine();
+        Instant now = Instant.now();
+        slow.tell(Command.SLOW_DOWN);
+        bank.expect(
+                () -> slow.eventsSince(now).stream().anyMatch(event -> event.action() == Event.Action.SLOW),
+                "Process " + slow.name + " writes in no two-phase commit");
+        SqlEndpoint database = bank.stores.switching;
+        promotion.accept(database);
+        database.leadTo(database.second());
+        bank.tell(Command.EVICT_CONNECTIONS);
+        return bank.stores.nameOf(database);
+    }
+
+    static void sleep(Duration time) {
+        try {
+            Thread.sleep(time.toMillis());
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+            throw new IllegalStateException("Interrupted", e);
+        }
+    }
+}

@@ -1,0 +1,41 @@
+package io.coordkit.product.facade;
+
+import io.coordkit.testkit.server.EtcdServer;
+import io.coordkit.testkit.server.RedisServer;
+import io.coordkit.testkit.server.TestServer;
+import java.util.List;
+import java.util.Locale;
+
+/** A database and a lock store. */
+public enum Stack {
+    MYSQL_REDIS("MySQL with Redis", "redis"),
+    MYSQL_REDLOCK("MySQL with Redlock", "redlock"),
+    MYSQL_ETCD("MySQL with etcd", "etcd"),
+    POSTGRESQL_REDIS("PostgreSQL with Redis", "redis");
+
+    final String title;
+    final String lockScheme;
+
+    Stack(String title, String lockScheme) {
+        this.title = title;
+        this.lockScheme = lockScheme;
+    }
+
+    /** As in the option {@code STACK}, for example {@code mysql-redis}. */
+    String id() {
+        return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+
+    boolean isMySql() {
+        return this != POSTGRESQL_REDIS;
+    }
+
+    /** As in the quick starts, Redis has no persistence. So a restart loses its locks. */
+    List<? extends TestServer> startLockServers() {
+        return switch (this) {
+            case MYSQL_REDIS, POSTGRESQL_REDIS -> List.of(RedisServer.start());
+            case MYSQL_REDLOCK -> RedisServer.startSeveral(3);
+            case MYSQL_ETCD -> List.of(EtcdServer.start());
+        };
+    }
+}

@@ -1,0 +1,70 @@
+package io.coordkit.product.facade;
+
+import io.coordkit.testkit.internal.MissingServer;
+import io.coordkit.testkit.server.SqlEndpoint;
+import io.coordkit.testkit.server.TestServer;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The servers of a {@link Stack}. Each of the two databases has its own primary and replica. One of them will switch
+ * over, and the other one will fail over.
+ */
+final class Stores implements AutoCloseable {
+    final Stack stack;
+    final List<? extends TestServer> locks;
+    final SqlEndpoint north;
+    final SqlEndpoint south;
+    final SqlEndpoint switching;
+    final SqlEndpoint failing;
+
+    private final List<Runnable> closers = new ArrayList<>();
+    private boolean isMariaDb;
+
+    Stores(Stack stack, boolean northFailsOver) {
+        this.stack = stack;
+        try {
+            switching = startDatabase(false);
+            closers.add(switching::close);
+            failing = startDatabase(true);
+            closers.add(failing::close);
+            locks = stack.startLockServers();
+            locks.forEach(server -> closers.add(server::close));
+        } catch (RuntimeException e) {
+            close();
+            throw e;
+        }
+        north = northFailsOver ? failing : switching;
+        south = northFailsOver ? switching : failing;
+    }
+
+    /** A planned switchover of MySQL must be safe with its default, asynchronous replication. */
+    private SqlEndpoint startDatabase(boolean isSemiSync) {
+        if (!stack.isMySql()) {
+            return SqlEndpoint.postgreSqlSynchronous();
+        }
+        try {
+            return isSemiSync ? SqlEndpoint.mySqlSemiSync() : SqlEndpoint.mySql();
+        } catch (MissingServer noMySql) {
+            isMariaDb = true;
+            return isSemiSync ? SqlEndpoint.mariaDbSemiSync() : SqlEndpoint.mariaDb();
+        }
+    }
+
+    String nameOf(SqlEndpoint database) {
+        return database == north ? "north" : "south";
+    }
+
+    String describe() {
+        String database = isMariaDb ? "MariaDB" : stack.isMySql() ? "MySQL" : "PostgreSQL";
+        String lockStore = stack == Stack.MYSQL_ETCD ? "etcd" : "Redis";
+        return (isMariaDb ? "**MariaDB stood in for MySQL,** which needs Docker. " : "")
+                + "Servers: " + database + " " + north.first().version() + " and " + lockStore + " "
+                + locks.get(0).version() + ".";
+    }
+
+    @Override
+    public void close() {
+        closers.forEach(Runnable::run);
+    }
+}
