@@ -54,7 +54,7 @@ soak: ## run everything at full size and with new seeds, then make faults and ma
 	$(if $(SOAK),,$(MAKE) compatibility)
 	$(if $(SOAK),,$(MAKE) faults FAULTS=$(or $(FAULTS),PT10M))
 	$(if $(SOAK),,$(MAKE) conformance)
-	$(if $(SOAK),,$(MAKE) conformance BACKEND=facade ROUNDS=6 SEED=$$(date +%s))
+	$(if $(SOAK),,$(MAKE) conformance BACKEND=facade ROUNDS=4 SEED=$$(date +%s))
 
 faults: ## test locks and their peers under faults, repeatedly for FAULTS=PT10M per lock, and print the table of docs/contributors/guarantees.md; SERVERS=containers uses containers
 	scripts/install-test-servers

@@ -20,3 +20,4 @@ runs:
           **/target/*-reports/
           **/target/*.log
           target/conformance*.md
+          target/conformance*-rounds/

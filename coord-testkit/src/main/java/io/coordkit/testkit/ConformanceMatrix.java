@@ -248,7 +248,7 @@ public final class ConformanceMatrix {
                 .collect(Collectors.groupingBy(Cell::reason, TreeMap::new, Collectors.counting()))
                 .forEach((reason, count) -> lines.add("NOT RUN: " + count + " of the rules: " + reason));
         lines.add("Rules: " + (count(Conformance.PASSED) + count(Conformance.LATE)) + " passed, "
-                + count(Conformance.NOT_PROMISED) + " not promised, " + count(NOT_RUN) + " not run. Faults: "
+                + count(Conformance.NOT_PROMISED) + " not promised, " + count(NOT_RUN) + " not run. Failures: "
                 + faults.size());
         return lines;
     }

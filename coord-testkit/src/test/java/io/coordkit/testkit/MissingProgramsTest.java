@@ -28,7 +28,7 @@ class MissingProgramsTest {
                 .containsExactly(
                         "NOT RUN: 3 of the rules: no MySQL",
                         "NOT RUN: 1 of the rules: no pgbouncer",
-                        "Rules: 2 passed, 0 not promised, 4 not run. Faults: 0");
+                        "Rules: 2 passed, 0 not promised, 4 not run. Failures: 0");
     }
 
     @Test

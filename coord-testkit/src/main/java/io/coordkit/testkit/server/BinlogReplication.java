@@ -55,7 +55,7 @@ final class BinlogReplication implements Replication {
 
     /** Gives two new servers their roles. */
     void begin(SqlServer primary, SqlServer replica) {
-        run(primary, "CREATE USER " + ACCOUNT + " IDENTIFIED BY '" + primary.credential("password") + "'");
+        run(primary, "CREATE USER " + account(primary) + " IDENTIFIED BY '" + primary.credential("password") + "'");
         if (primary instanceof MySqlServer) {
             run(primary, "GRANT XA_RECOVER_ADMIN ON *.* TO " + ACCOUNT);
         }
@@ -63,6 +63,11 @@ final class BinlogReplication implements Replication {
         follow(replica, primary);
         awaitReplicated(primary, replica);
         enableSemiSync(primary);
+    }
+
+    /** In a container with published ports, MySQL sees its clients at another address. */
+    private static String account(SqlServer server) {
+        return server instanceof MySqlServer ? ACCOUNT : ACCOUNT + "@'127.0.0.1'";
     }
 
     private static void follow(SqlServer replica, SqlServer primary) {
@@ -96,7 +101,7 @@ final class BinlogReplication implements Replication {
     /** The account is an ordinary one, because an administrator can write to a read-only server. */
     @Override
     public String grantAccess(SqlServer primary, String database, String url) {
-        run(primary, "GRANT ALL ON " + database + ".* TO " + ACCOUNT);
+        run(primary, "GRANT ALL ON " + database + ".* TO " + account(primary));
         return url.replace("user=root", "user=" + ACCOUNT);
     }
 
@@ -146,13 +151,18 @@ final class BinlogReplication implements Replication {
         return semiSyncStatus(primary, "wait_sessions") > 0;
     }
 
-    /** A replica acknowledges a commit before it applies it. Without the reset, a restart would resume replication. */
+    /** A replica acknowledges a commit before it applies it. */
     @Override
     public void promote(SqlServer replica) {
         stall(replica);
         boolean isMySql = replica instanceof MySqlServer;
         awaitApplied(replica, column(replica, "SHOW REPLICA STATUS", isMySql ? "Retrieved_Gtid_Set" : "Gtid_IO_Pos"));
-        run(replica, "STOP REPLICA", "RESET REPLICA ALL", "SET GLOBAL read_only = 0");
+        run(replica, "STOP REPLICA", "SET GLOBAL read_only = 0");
+    }
+
+    @Override
+    public void forgetPrimary(SqlServer promoted) {
+        run(promoted, "RESET REPLICA ALL");
     }
 
     @Override
@@ -163,7 +173,7 @@ final class BinlogReplication implements Replication {
 
     @Override
     public void fence(SqlServer primary, SqlServer replica) {
-        run(primary, "SET sql_log_bin = 0", "ALTER USER " + ACCOUNT + " ACCOUNT LOCK");
+        run(primary, "SET sql_log_bin = 0", "ALTER USER " + account(primary) + " ACCOUNT LOCK");
         Await.until(() -> endApplicationsConnections(primary), TIMEOUT, primary + " to end its connections");
         demote(primary, replica);
     }
@@ -192,7 +202,7 @@ final class BinlogReplication implements Replication {
     @Override
     public void rejoin(SqlServer fenced, SqlServer primary) {
         follow(fenced, primary);
-        run(fenced, "SET sql_log_bin = 0", "ALTER USER " + ACCOUNT + " ACCOUNT UNLOCK");
+        run(fenced, "SET sql_log_bin = 0", "ALTER USER " + account(fenced) + " ACCOUNT UNLOCK");
         awaitReplicated(primary, fenced);
         if (fenced instanceof MySqlServer) { // MariaDB does not follow a primary that lacks its position
             String errant = run(

@@ -24,6 +24,9 @@ interface Replication {
     /** Makes the replica a primary, after it has applied all that it has received. */
     void promote(SqlServer replica);
 
+    /** Keeps a promoted server from following its old primary again after a restart. */
+    void forgetPrimary(SqlServer promoted);
+
     /** Makes the primary read-only, and waits for the replica. The application keeps its connections. */
     void demote(SqlServer primary, SqlServer replica);
 

@@ -130,9 +130,12 @@ public final class SqlEndpoint implements AutoCloseable {
 
     /** Kills the {@link #primary} and restarts it. If it has a replica, waits until that follows it again. */
     public void restartPrimary() {
-        primary.restart();
         if (primary == first) {
+            first.restart();
             replication.afterRestart(first, second);
+        } else {
+            replication.forgetPrimary(second);
+            second.restart();
         }
     }
 

@@ -59,6 +59,11 @@ final class StreamingReplication implements Replication {
     }
 
     @Override
+    public void forgetPrimary(SqlServer promoted) {
+        // The promotion has done that.
+    }
+
+    @Override
     public void demote(SqlServer primary, SqlServer replica) {
         run(primary, "ALTER SYSTEM SET default_transaction_read_only = on", RELOAD);
         await(primary, "SELECT current_setting('transaction_read_only')::BOOL::INT", "its new settings");

@@ -7,6 +7,7 @@ import io.coordkit.product.facade.Event.Action;
 import io.coordkit.product.facade.Finding.Check;
 import io.coordkit.product.facade.History.Told;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,6 +21,7 @@ final class Audit {
     static List<Finding> of(Books books, List<History> histories) {
         Audit audit = new Audit();
         audit.checkIds(histories);
+        audit.checkLineIds(histories);
         audit.checkOutcomes(books, histories);
         audit.checkBalances(books);
         audit.checkNothingIsOpen(books);
@@ -36,8 +38,29 @@ final class Audit {
             }
             Transfer other = byReference.put(transfer.reference(), transfer);
             if (other != null) {
-                findings.add(
-                        new Finding(Check.UNIQUE_IDS, transfer.number(), "has the Snowflake ID of " + other.gid()));
+                findings.add(new Finding(Check.UNIQUE_IDS, transfer.number(), "has the Snowflake ID of " + other.gid())
+                        .beside(other.number()));
+            }
+        }
+    }
+
+    private record Lines(IdRange ids, Transfer transfer) {}
+
+    private void checkLineIds(List<History> histories) {
+        List<Lines> ascending = histories.stream()
+                .flatMap(history -> history.events().stream())
+                .filter(event -> event.action() == Action.ORDERED)
+                .flatMap(event -> IdRange.parse(event.detail()).map(ids -> new Lines(ids, event.transfer())))
+                .sorted(Comparator.comparing(lines -> lines.ids().first()))
+                .toList();
+        for (int i = 1; i < ascending.size(); i++) {
+            Lines lower = ascending.get(i - 1);
+            Lines higher = ascending.get(i);
+            if (higher.ids().first() <= lower.ids().last()) {
+                String shared = "shares the segment ID " + higher.ids().first() + " with "
+                        + lower.transfer().gid();
+                findings.add(new Finding(Check.UNIQUE_IDS, higher.transfer().number(), shared)
+                        .beside(lower.transfer().number()));
             }
         }
     }
@@ -83,29 +106,32 @@ final class Audit {
     /** Two lost updates can cancel out in the sum. So each entry must also continue the one before it. */
     private void checkBalances(Books books) {
         for (Account account : books.accounts()) {
-            long balance = Books.OPENING_BALANCE;
-            String source = "the opening";
+            Books.Entry last = new Books.Entry(0, account.id(), 0, Books.OPENING_BALANCE);
             for (Books.Entry entry : books.entries()) {
                 if (entry.account() == account.id()) {
-                    if (entry.balance() != balance + entry.cents()) {
-                        String lost = "lost an update of account %d: it began with %d, but %s had left %d"
-                                .formatted(account.id(), entry.balance() - entry.cents(), source, balance);
-                        findings.add(new Finding(Check.BALANCES, entry.transfer(), lost));
+                    long before = entry.balance() - entry.cents();
+                    if (before != last.balance()) {
+                        String lost =
+                                "lost an update of account " + account.id() + ": it began with " + before + but(last);
+                        findings.add(new Finding(Check.BALANCES, entry.transfer(), lost).beside(last.transfer()));
                     }
-                    balance = entry.balance();
-                    source = "transfer-" + entry.transfer();
+                    last = entry;
                 }
             }
-            if (account.balance() != balance) {
-                String wrong = "Account %d has %d, but %s had left %d";
-                findings.add(
-                        new Finding(Check.BALANCES, wrong.formatted(account.id(), account.balance(), source, balance)));
+            if (account.balance() != last.balance()) {
+                findings.add(new Finding(
+                        Check.BALANCES, "Account " + account.id() + " has " + account.balance() + but(last)));
             }
         }
         long sum = books.accounts().stream().mapToLong(Account::balance).sum();
         if (sum != Books.SUM) {
             findings.add(new Finding(Check.BALANCES, "All accounts have " + sum + " instead of " + Books.SUM));
         }
+    }
+
+    private static String but(Books.Entry last) {
+        return ", but " + (last.transfer() == 0 ? "the opening" : "transfer-" + last.transfer()) + " had left "
+                + last.balance();
     }
 
     private void checkNothingIsOpen(Books books) {

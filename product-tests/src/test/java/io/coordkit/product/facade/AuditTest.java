@@ -117,6 +117,16 @@ class AuditTest {
         assertThat(audit()).extracting(Finding::text).containsExactly("transfer-2 has the Snowflake ID of transfer-1");
     }
 
+    @ParameterizedTest
+    @CsvSource({"4, 0", "8, 0", "3, 1", "7, 1"})
+    void theIdsOfLines_mustNotOverlap(long other, int findings) {
+        Transfer second = new Transfer(Transfer.Kind.TCC, 2, 102, 1, 2, 5);
+        events.add(new Event(Instant.EPOCH, "a", Action.ORDERED, TRANSFER, IdRange.text(new long[] {1, 2, 3, 7, 9})));
+        events.add(new Event(Instant.EPOCH, "b", Action.ORDERED, second, IdRange.text(new long[] {other})));
+
+        assertThat(audit()).hasSize(findings).allMatch(finding -> finding.check() == Check.UNIQUE_IDS);
+    }
+
     @Test
     void anOpenReservation_isFound() {
         reserved = 70;

@@ -16,6 +16,7 @@ import io.coordkit.txn.twophase.XaDatabase;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.LongStream;
 import javax.sql.DataSource;
 import javax.sql.XADataSource;
 import org.jdbi.v3.core.Handle;
@@ -26,6 +27,7 @@ import org.jdbi.v3.core.Handle;
  */
 final class Bank {
     private static final Duration LOCK_WAIT = Duration.ofSeconds(5);
+    private static final int LINES = 300;
     private static final SqlFence FENCE = new SqlFence("ledger_account", "id", 1);
     private static final ParticipantType<String, Void> DEBIT = ParticipantType.of("debit", Codec.text());
     private static final ParticipantType<String, Void> CREDIT = ParticipantType.of("credit", Codec.text());
@@ -91,9 +93,13 @@ final class Bank {
                 account);
     }
 
+    /** Also draws many IDs for the lines of a statement. So segments run out, and are fetched during each fault. */
     Transfer order(Transfer.Kind kind, int from, int to, long cents) {
-        return new Transfer(
+        long[] lines = LongStream.generate(kit.ids("line")::next).limit(LINES).toArray();
+        Transfer transfer = new Transfer(
                 kind, kit.ids("transfer").next(), kit.ids("reference").next(), from, to, cents);
+        journal.write(Action.ORDERED, transfer, IdRange.text(lines));
+        return transfer;
     }
 
     /**

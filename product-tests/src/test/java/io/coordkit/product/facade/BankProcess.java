@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Queue;
 import java.util.Random;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 
@@ -25,13 +26,14 @@ final class BankProcess {
 
     private static final int TELLERS = 4;
     private static final int ATTEMPTS = 3;
-    private static final Duration SLOW_BODY = Duration.ofSeconds(4);
 
     enum Command {
         /** A customer has got no answer from another process, and sends the transfer that follows on this line. */
         RESEND,
         /** The next new two-phase commit waits between its writes and its prepare, so that a fault hits it there. */
-        SLOW_DOWN,
+        HOLD_ONE,
+        /** That commit continues. */
+        GO_ON,
         /** The manual's step after a switchover. */
         EVICT_CONNECTIONS,
         /** The tellers finish their transfers. Coordkit stays open. */
@@ -43,7 +45,8 @@ final class BankProcess {
     private final HikariDataSource pool = new HikariDataSource();
     private final Bank bank;
     private final Queue<Transfer> resent = new ConcurrentLinkedQueue<>();
-    private final AtomicBoolean isNextBodySlow = new AtomicBoolean();
+    private final AtomicBoolean holdsNextBody = new AtomicBoolean();
+    private final Semaphore goOn = new Semaphore(0);
     private volatile boolean isStopping;
 
     private BankProcess(Mode mode, Journal journal, String lockUri, String north, String south) {
@@ -77,7 +80,8 @@ final class BankProcess {
             String[] words = line.split(" ", 2);
             switch (Command.valueOf(words[0])) {
                 case RESEND -> resent.add(Transfer.parse(words[1]));
-                case SLOW_DOWN -> isNextBodySlow.set(true);
+                case HOLD_ONE -> holdsNextBody.set(true);
+                case GO_ON -> goOn.release();
                 case EVICT_CONNECTIONS -> pool.getHikariPoolMXBean().softEvictConnections();
                 case STOP -> {
                     isStopping = true;
@@ -113,20 +117,18 @@ final class BankProcess {
         List<Integer> others = kind == Kind.TWO_PHASE ? Books.SOUTH : isShared ? north : ours;
         int other = any(others.stream().filter(account -> account != one).toList(), random);
         long cents = random.nextInt(20) == 0 ? Books.SUM + 1 : 1 + random.nextInt(100); // some are too large
-        Transfer transfer =
-                random.nextBoolean() ? bank.order(kind, one, other, cents) : bank.order(kind, other, one, cents);
-        journal.write(Action.ORDERED, transfer, "");
-        return transfer;
+        return random.nextBoolean() ? bank.order(kind, one, other, cents) : bank.order(kind, other, one, cents);
     }
 
     private static int any(List<Integer> accounts, Random random) {
         return accounts.get(random.nextInt(accounts.size()));
     }
 
-    /** Retries until there is a decision. One customer in ten misses that answer, and retries too. */
+    /** Most customers retry until there is a decision. One in ten misses that answer, and retries too. */
     private void send(Transfer transfer, boolean isNew, Random random) {
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
-            if (isDecided(transfer, random.nextBoolean(), isNew && attempt == 1) && random.nextInt(10) > 0) {
+            boolean isDecided = isDecided(transfer, random.nextBoolean(), isNew && attempt == 1);
+            if (random.nextInt(10) >= (isDecided ? 1 : 7)) {
                 return;
             }
             Fault.sleep(Duration.ofMillis(random.nextInt(200)));
@@ -135,9 +137,9 @@ final class BankProcess {
 
     private boolean isDecided(Transfer transfer, boolean isLeased, boolean isFirstAttempt) {
         Runnable afterWrites = () -> {
-            if (isFirstAttempt && isNextBodySlow.getAndSet(false)) {
-                journal.write(Action.SLOW, transfer, "the body returns in " + SLOW_BODY.toSeconds() + " s");
-                Fault.sleep(SLOW_BODY);
+            if (isFirstAttempt && holdsNextBody.getAndSet(false)) {
+                journal.write(Action.HELD, transfer, "before its prepare");
+                goOn.acquireUninterruptibly();
             }
         };
         journal.write(Action.CALLED, transfer, "");

@@ -44,8 +44,10 @@ record Books(List<Account> accounts, List<Entry> entries, List<String> prepared)
     /** Lists prepared transactions first. If there are none, and no teller works, the databases agree. */
     static Books read(List<String> urls) {
         Books books = new Books(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
-        urls.forEach(url -> books.prepared.addAll(preparedAt(url)));
-        urls.forEach(url -> Jdbi.create(url).useTransaction(TransactionIsolationLevel.REPEATABLE_READ, books::add));
+        List<String> withTimeouts = urls.stream().map(Mode.FENCED::adapt).toList();
+        withTimeouts.forEach(url -> books.prepared.addAll(preparedAt(url)));
+        withTimeouts.forEach(
+                url -> Jdbi.create(url).useTransaction(TransactionIsolationLevel.REPEATABLE_READ, books::add));
         return books;
     }
 

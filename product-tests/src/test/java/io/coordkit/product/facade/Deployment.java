@@ -8,8 +8,11 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jdbi.v3.core.JdbiException;
 
 /** Three processes of the bank on new databases. They work from the start until {@link #finish}. */
 final class Deployment implements AutoCloseable {
@@ -70,7 +73,14 @@ final class Deployment implements AutoCloseable {
     /** Causes a fault, and returns whether every process works again after it. */
     boolean survives(Fault fault) {
         Instant began = Instant.now();
-        String title = fault.cause(this);
+        String title;
+        try {
+            title = fault.cause(this);
+        } catch (RuntimeException e) { // the books may show why
+            e.printStackTrace(System.out);
+            findings.add(new Finding(Check.RECOVERY, "The fault " + fault + " could not be completed: " + e));
+            return false;
+        }
         Instant ended = Instant.now();
         boolean works = worksAfter("the fault '" + title + "'");
         incidents.add(new Stage.Incident(title, began, ended, Instant.now()));
@@ -89,22 +99,26 @@ final class Deployment implements AutoCloseable {
 
     /** Waits for a condition. If it does not come true within the limit, that is a finding. */
     boolean expect(BooleanSupplier condition, String otherwise) {
-        boolean isMet = await(condition);
-        if (!isMet) {
-            findings.add(new Finding(Check.RECOVERY, otherwise + ", within " + limit.toSeconds() + " s"));
+        await(() -> dead().isPresent() || condition.getAsBoolean());
+        if (condition.getAsBoolean()) {
+            return true;
         }
-        return isMet;
+        String why = dead().map(machine -> ". Process " + machine.name + " has died")
+                .orElse(", within " + limit.toSeconds() + " s");
+        findings.add(new Finding(Check.RECOVERY, otherwise + why));
+        return false;
     }
 
-    private boolean await(BooleanSupplier condition) {
+    private Optional<Machine> dead() {
+        return machines.stream().filter(machine -> !machine.process.isAlive()).findFirst();
+    }
+
+    /** Returns when the condition is true, or the limit is over. */
+    void await(BooleanSupplier condition) {
         long deadline = System.nanoTime() + limit.toNanos();
-        while (!condition.getAsBoolean()) {
-            if (System.nanoTime() - deadline > 0) {
-                return false;
-            }
+        while (!condition.getAsBoolean() && System.nanoTime() - deadline < 0) {
             Fault.sleep(POLL);
         }
-        return true;
     }
 
     List<Event> events() {
@@ -118,10 +132,17 @@ final class Deployment implements AutoCloseable {
     Stage finish() {
         tell(Command.STOP);
         expect(() -> machines.stream().allMatch(Machine::hasStopped), "A teller's call does not return");
-        await(() -> Books.read(urls).isSettled());
-        Books books = Books.read(urls);
         List<History> histories = History.of(events());
-        findings.addAll(Audit.of(books, histories));
+        Books books = new Books(List.of(), List.of(), List.of());
+        try {
+            await(() -> Books.read(urls).isSettled());
+            books = Books.read(urls);
+            histories = History.of(events()); // a late call may have returned meanwhile
+            findings.addAll(Audit.of(books, histories));
+        } catch (JdbiException e) {
+            Stream.of(Check.values())
+                    .forEach(check -> findings.add(new Finding(check, "The books cannot be read: " + e)));
+        }
         return new Stage(histories, books, List.copyOf(incidents), List.copyOf(findings));
     }
 

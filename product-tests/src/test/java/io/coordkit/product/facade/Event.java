@@ -6,13 +6,13 @@ import java.time.Instant;
 /** What a process of the bank has done with a transfer, or was told about it. It is one line of a {@link Journal}. */
 record Event(Instant time, String process, Action action, Transfer transfer, String detail) {
     enum Action {
-        /** The process has drawn the IDs of a new transfer. */
+        /** The process has drawn the IDs of a new transfer. The detail has those of its lines, see {@link IdRange}. */
         ORDERED,
         /** An attempt begins. */
         CALLED,
         LOCKED,
         WROTE,
-        SLOW,
+        HELD,
         COMMITTED,
         ABORTED,
         UNKNOWN,

@@ -73,7 +73,9 @@ class FacadeSelfTest {
 
     @Test
     void aDuplicateSegment_isFound() {
-        assertThat(found(Check.UNIQUE_IDS)).contains("transfer-1 has a segment ID that was issued twice");
+        assertThat(found(Check.UNIQUE_IDS))
+                .contains("transfer-1 has a segment ID that was issued twice")
+                .anyMatch(text -> text.contains("shares the segment ID 1 with"));
     }
 
     @Test
@@ -96,16 +98,16 @@ class FacadeSelfTest {
     @Test
     void aFailure_tellsTheHistoryOfTheWrongTransfer() {
         List<Finding> ofDoubled = stage.findings().stream()
-                .filter(finding -> finding.text().startsWith(doubled.gid() + " "))
+                .filter(finding -> finding.text().startsWith(doubled.gid() + " was told"))
                 .toList();
 
         assertThat(Report.explain(stage, ofDoubled))
                 .containsSubsequence(
-                        "The first wrong transfer is " + doubled.gid(),
+                        "The first wrong transfer: " + doubled.gid(),
                         "ORDERED",
                         "LOCKED",
                         "COMMITTED",
-                        "fenced-4 CALLED",
-                        "In the books: " + doubled.cents() + " cents for account " + doubled.to());
+                        "fenced-4 " + doubled.gid() + " CALLED",
+                        "In the books: " + doubled.gid() + " changed account " + doubled.to());
     }
 }

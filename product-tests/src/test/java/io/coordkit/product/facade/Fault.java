@@ -154,14 +154,18 @@ public enum Fault {
     private static String switchOver(Deployment bank, Consumer<SqlEndpoint> promotion) {
         Machine slow = bank.anyMachine();
         Instant now = Instant.now();
-        slow.tell(Command.SLOW_DOWN);
-        bank.expect(
-                () -> slow.eventsSince(now).stream().anyMatch(event -> event.action() == Event.Action.SLOW),
-                "Process " + slow.name + " writes in no two-phase commit");
+        slow.tell(Command.HOLD_ONE);
         SqlEndpoint database = bank.stores.switching;
-        promotion.accept(database);
-        database.leadTo(database.second());
-        bank.tell(Command.EVICT_CONNECTIONS);
+        try {
+            bank.expect(
+                    () -> slow.eventsSince(now).stream().anyMatch(event -> event.action() == Event.Action.HELD),
+                    "Process " + slow.name + " writes in no two-phase commit");
+            promotion.accept(database);
+            database.leadTo(database.second());
+            bank.tell(Command.EVICT_CONNECTIONS);
+        } finally {
+            slow.tell(Command.GO_ON);
+        }
         return bank.stores.nameOf(database);
     }
 

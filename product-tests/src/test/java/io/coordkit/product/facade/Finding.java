@@ -1,13 +1,14 @@
 package io.coordkit.product.facade;
 
-import java.util.OptionalLong;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * A violation of the contract.
  *
- * @param transfer the number of the transfer that is wrong, if it is one transfer
+ * @param transfers the number of the wrong transfer, and of the one with which it has collided; may be empty
  */
-public record Finding(Check check, String text, OptionalLong transfer) {
+public record Finding(Check check, String text, List<Long> transfers) {
     public enum Check {
         BALANCES,
         OUTCOMES,
@@ -17,10 +18,15 @@ public record Finding(Check check, String text, OptionalLong transfer) {
     }
 
     Finding(Check check, String text) {
-        this(check, text, OptionalLong.empty());
+        this(check, text, List.of());
     }
 
     Finding(Check check, long transfer, String text) {
-        this(check, "transfer-" + transfer + " " + text, OptionalLong.of(transfer));
+        this(check, "transfer-" + transfer + " " + text, List.of(transfer));
+    }
+
+    Finding beside(long other) {
+        return new Finding(
+                check, text, Stream.concat(transfers.stream(), Stream.of(other)).toList());
     }
 }

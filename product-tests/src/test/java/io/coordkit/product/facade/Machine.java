@@ -56,10 +56,10 @@ final class Machine implements AutoCloseable {
         process.tell(command.name());
     }
 
-    /** Sends this process the transfers whose customers still wait for the other one. */
+    /** Sends this process two thirds of the transfers whose customers still wait for the other one. */
     void takeCustomersOf(Machine other) {
         for (History history : History.of(other.journal.read())) {
-            if (history.told() == History.Told.UNKNOWN) {
+            if (history.told() == History.Told.UNKNOWN && history.transfer().number() % 3 != 0) {
                 process.tell(Command.RESEND + " " + history.transfer().text());
             }
         }

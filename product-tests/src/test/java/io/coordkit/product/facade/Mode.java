@@ -14,6 +14,7 @@ enum Mode {
             Map.of(
                     "coordkit.locks.ttl", "3s",
                     "coordkit.ids.reference.window", "3s",
+                    "coordkit.ids.line.runway", "500ms",
                     "coordkit.tcc.lease", "3s",
                     "coordkit.two-phase.lease", "3s",
                     "coordkit.two-phase.scan-every", "1s",

@@ -20,6 +20,7 @@ final class PlainDump implements AutoCloseable {
         ProcessBuilder dump = new ProcessBuilder(
                         PROGRAM,
                         "--no-defaults",
+                        "--loose-skip-column-statistics", // MySQL's program would fail on MariaDB
                         "--host=127.0.0.1",
                         "--port=" + server.port(),
                         "--user=root",

@@ -20,6 +20,9 @@ import java.util.stream.Stream;
 /** The report of a {@link Round} in Markdown, and its picture. */
 final class Report {
     private static final int SHOWN_FINDINGS = 5;
+    private static final String LEGEND =
+            "Each transfer counts once, by what its customer knows in the end. One in twenty"
+                    + " is too large on purpose: TCC aborts it, and the body of a two-phase commit throws an exception.";
 
     private final Round round;
     private final List<String> lines = new ArrayList<>();
@@ -33,10 +36,11 @@ final class Report {
         Path folder = round.setup.folder();
         String title = round.stack.title + ", seed " + round.seed;
         lines.addAll(List.of("### " + title, "", round.servers + missingDump(), ""));
-        lines.add("| Faults | Transfers by | Committed | Aborted | Unknown | Only exceptions | Retries |");
+        lines.add("| Stage | Transfers by | Committed | Aborted | Unknown | Only exceptions | Retries |");
         lines.add("|---|---|--:|--:|--:|--:|--:|");
-        counts(round.calm);
-        counts(round.stormy);
+        counts("Without faults", round.calm);
+        counts("Under faults", round.stormy);
+        lines.addAll(List.of("", LEGEND));
         lines.addAll(List.of("", "![Commits per second, with the faults marked](commits.svg)", ""));
         faults(round.stormy);
         findings("Without faults", round.calm);
@@ -53,7 +57,7 @@ final class Report {
         return round.stack.isMySql() && !PlainDump.isInstalled() ? " **No dump was taken:** mysqldump is missing." : "";
     }
 
-    private void counts(Stage stage) {
+    private void counts(String title, Stage stage) {
         for (Transfer.Kind kind : Transfer.Kind.values()) {
             List<History> all = stage.histories().stream()
                     .filter(history -> history.transfer().kind() == kind)
@@ -66,7 +70,7 @@ final class Report {
             long retries = all.stream()
                     .mapToLong(history -> Math.max(0, history.count(Action.CALLED) - 1))
                     .sum();
-            lines.add("| " + stage.incidents().size() + " | " + kind.title + " | " + told + retries + " |");
+            lines.add("| " + title + " | " + kind.title + " | " + told + retries + " |");
         }
     }
 
@@ -93,48 +97,52 @@ final class Report {
     /** Some of these findings, and the history of the first wrong transfer. */
     static String explain(Stage stage, List<Finding> findings) {
         List<String> text = new ArrayList<>();
-        findings.stream().limit(SHOWN_FINDINGS).map(Finding::text).forEach(text::add);
+        stage.inOrder(findings).stream()
+                .limit(SHOWN_FINDINGS)
+                .map(Finding::text)
+                .forEach(text::add);
         if (findings.size() > SHOWN_FINDINGS) {
             text.add("and " + (findings.size() - SHOWN_FINDINGS) + " more");
         }
-        stage.firstWrong(findings)
-                .or(() -> stage.firstWrong(stage.findings()))
-                .ifPresent(history -> text.addAll(story(stage, history)));
+        Stream.concat(stage.inOrder(findings).stream(), stage.inOrder(stage.findings()).stream())
+                .filter(finding -> !stage.eventsOf(finding.transfers()).isEmpty())
+                .findFirst()
+                .ifPresent(first -> text.addAll(story(stage, first)));
         return String.join("\n", text);
     }
 
-    private static List<String> story(Stage stage, History history) {
-        Transfer transfer = history.transfer();
-        List<String> story = new ArrayList<>(List.of(
-                "",
-                "The first wrong transfer is %s: %s of %d cents from account %d to account %d"
+    private static List<String> story(Stage stage, Finding wrong) {
+        List<String> story = new ArrayList<>(List.of("", "The first wrong transfer: " + wrong.text()));
+        List<Event> events = stage.eventsOf(wrong.transfers());
+        events.stream()
+                .map(Event::transfer)
+                .distinct()
+                .forEach(transfer -> story.add("%s moves %d cents from account %d to account %d (%s)"
                         .formatted(
                                 transfer.gid(),
-                                transfer.kind().title,
                                 transfer.cents(),
                                 transfer.from(),
-                                transfer.to())));
+                                transfer.to(),
+                                transfer.kind().title)));
         Map<Instant, String> moments = new TreeMap<>();
-        for (Event event : history.events()) {
-            String line = (event.process() + " " + event.action() + " " + event.detail()).strip();
-            moments.merge(event.time(), line, (one, other) -> one + "; " + other);
+        for (Event event : events) {
+            String line = String.join(
+                    " ", event.process(), event.transfer().gid(), event.action().name(), event.detail());
+            moments.merge(event.time(), line.strip(), (one, other) -> one + "; " + other);
         }
-        Instant first = history.events().get(0).time();
-        Instant last = history.events().get(history.events().size() - 1).time();
+        Instant soonAfter = events.get(events.size() - 1).time().plusSeconds(5);
         for (Incident fault : stage.incidents()) {
-            if (fault.began().isBefore(last.plusSeconds(5)) && fault.recovered().isAfter(first)) {
+            if (fault.began().isBefore(soonAfter)
+                    && fault.recovered().isAfter(events.get(0).time())) {
                 moments.put(fault.began(), "FAULT BEGINS: " + fault.title());
                 moments.put(fault.ended(), "FAULT ENDS: " + fault.title());
             }
         }
         moments.forEach((time, what) -> story.add("%10s  %s".formatted(seconds(stage.began(), time, 3), what)));
         stage.books().entries().stream()
-                .filter(entry -> entry.transfer() == transfer.number())
-                .forEach(entry -> story.add("In the books: %d cents for account %d, whose balance became %d"
-                        .formatted(entry.cents(), entry.account(), entry.balance())));
-        stage.findings().stream()
-                .filter(finding -> finding.transfer().stream().anyMatch(number -> number == transfer.number()))
-                .forEach(finding -> story.add("Wrong: " + finding.text()));
+                .filter(entry -> wrong.transfers().contains(entry.transfer()))
+                .forEach(entry -> story.add("In the books: transfer-%d changed account %d by %d to %d"
+                        .formatted(entry.transfer(), entry.account(), entry.cents(), entry.balance())));
         return story;
     }
 

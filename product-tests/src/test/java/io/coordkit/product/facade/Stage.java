@@ -1,11 +1,10 @@
 package io.coordkit.product.facade;
 
 import java.time.Instant;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
-import java.util.Optional;
-import java.util.OptionalLong;
-import java.util.Set;
-import java.util.stream.Collectors;
+import java.util.Map;
 
 /** All that has happened in one {@link Deployment}. */
 record Stage(List<History> histories, Books books, List<Incident> incidents, List<Finding> findings) {
@@ -20,12 +19,23 @@ record Stage(List<History> histories, Books books, List<Incident> incidents, Lis
                 : histories.get(0).events().get(0).time();
     }
 
-    /** The earliest transfer that one of these findings names. */
-    Optional<History> firstWrong(List<Finding> among) {
-        Set<OptionalLong> wrong = among.stream().map(Finding::transfer).collect(Collectors.toSet());
+    /** Sorts findings by the first event of their wrong transfer. Those without one come last. */
+    List<Finding> inOrder(List<Finding> some) {
+        Map<Long, Integer> places = new HashMap<>();
+        histories.forEach(history -> places.put(history.transfer().number(), places.size()));
+        return some.stream()
+                .sorted(Comparator.comparing(finding -> finding.transfers().stream()
+                        .findFirst()
+                        .map(places::get)
+                        .orElse(Integer.MAX_VALUE)))
+                .toList();
+    }
+
+    List<Event> eventsOf(List<Long> transfers) {
         return histories.stream()
-                .filter(history ->
-                        wrong.contains(OptionalLong.of(history.transfer().number())))
-                .findFirst();
+                .filter(history -> transfers.contains(history.transfer().number()))
+                .flatMap(history -> history.events().stream())
+                .sorted(Comparator.comparing(Event::time))
+                .toList();
     }
 }
