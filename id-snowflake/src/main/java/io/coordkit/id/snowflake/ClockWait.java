@@ -53,6 +53,11 @@ final class ClockWait {
 
         /** The name of the condition in messages and events. */
         String name();
+
+        /** The sentence that says why the condition does not hold yet, after the wait has ended. */
+        default String whyLate(Duration left) {
+            return "By the clock, it is still " + LogText.duration(left) + " away";
+        }
     }
 
     /**
@@ -81,8 +86,8 @@ final class ClockWait {
                 if (Math.max(paused, ticker.getAsLong() - began) >= limit) {
                     throw new IdUnavailableException(
                             tag,
-                            condition.name() + " did not come within " + LogText.duration(maxWait)
-                                    + ". By the clock, it is still " + left + " ns away",
+                            condition.name() + " did not come within " + LogText.duration(maxWait) + ". "
+                                    + condition.whyLate(Duration.ofNanos(left)),
                             null);
                 }
                 long requested = Math.max(pause, Math.min(left, LONGEST_SLEEP_NANOS));

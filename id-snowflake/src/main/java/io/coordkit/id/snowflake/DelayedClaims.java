@@ -226,8 +226,20 @@ final class DelayedClaims {
 
         @Override
         public String name() {
+            return needsRenewal() ? "a renewal" : "the next time unit";
+        }
+
+        @Override
+        public String whyLate(Duration left) {
+            return needsRenewal()
+                    ? "The lease of worker ID " + worker
+                            + " has run out. Check that the worker store is up and not too slow"
+                    : ClockWait.Condition.super.whyLate(left);
+        }
+
+        private boolean needsRenewal() {
             IssueWindow window = positions.window();
-            return neededUnit(window, above) <= window.lastUnit() ? "the next time unit" : "a renewal";
+            return neededUnit(window, above) > window.lastUnit();
         }
     }
 }

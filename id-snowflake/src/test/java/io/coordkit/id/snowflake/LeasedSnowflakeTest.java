@@ -90,6 +90,17 @@ class LeasedSnowflakeTest {
     }
 
     @Test
+    void renewalWithoutAnAnswer_isBlamedOnTheStore_andNotOnTheClock() {
+        SnowflakeIds ids = started(OPTIONS);
+        pass(WINDOW.multipliedBy(2).toNanos());
+
+        assertThatThrownBy(ids::next)
+                .isInstanceOf(IdUnavailableException.class)
+                .hasMessageContainingAll("a renewal did not come within", "Check that the worker store is up")
+                .hasMessageNotContaining("clock");
+    }
+
+    @Test
     void newGenerator_waitsForTheNextRenewal_ifOneHasFailed() {
         SnowflakeIds ids = generator(OPTIONS);
         storeIsDown = true;
