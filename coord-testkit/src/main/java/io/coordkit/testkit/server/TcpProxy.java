@@ -14,8 +14,8 @@ import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * A TCP proxy between clients and a server, which simulates failures of the network. It can hold back data in both
@@ -180,6 +180,13 @@ public final class TcpProxy implements AutoCloseable {
         }
     }
 
+    /** A sleep would round up to a millisecond. That would delay pipelined replies more than single ones. */
+    private static void waitUntil(long nanos) {
+        for (long left = nanos - System.nanoTime(); left > 0; left = nanos - System.nanoTime()) {
+            LockSupport.parkNanos(left);
+        }
+    }
+
     private static void start(String what, Runnable task) {
         Thread thread = new Thread(task, "coordkit-proxy-" + what);
         thread.setDaemon(true);
@@ -228,7 +235,7 @@ public final class TcpProxy implements AutoCloseable {
                 InputStream in = client.getInputStream();
                 for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
                     requested.addAndGet(count);
-                    TimeUnit.NANOSECONDS.sleep(requestDelayNanos);
+                    waitUntil(System.nanoTime() + requestDelayNanos);
                     passRequest();
                     if (!forgotten) {
                         server.getOutputStream().write(buffer, 0, count);
@@ -262,7 +269,7 @@ public final class TcpProxy implements AutoCloseable {
         private void writeReplies() {
             try {
                 for (Reply reply = replies.take(); reply.bytes().hasRemaining(); reply = replies.take()) {
-                    TimeUnit.NANOSECONDS.sleep(reply.due() - System.nanoTime());
+                    waitUntil(reply.due());
                     if (passReply(this) && !forgotten) {
                         client.getOutputStream().write(reply.bytes().array());
                     }
