@@ -42,7 +42,7 @@ class RoundTripsTest {
     private record Row(String name, int postgreSql, int mariaDb, Call<UsualCalls> call) {}
 
     /** Runs the call once, waits for all its work, and returns its requests. */
-    private interface Call<T> {
+    interface Call<T> {
         List<Request> run(T on) throws Exception;
     }
 
@@ -75,7 +75,7 @@ class RoundTripsTest {
         }
     }
 
-    private static <T> List<Request> least(int expected, T on, Call<T> call) throws Exception {
+    static <T> List<Request> least(int expected, T on, Call<T> call) throws Exception {
         List<Request> least = call.run(on);
         for (int run = 1; run < LEAST_RUNS || (least.size() > expected && run < MOST_RUNS); run++) {
             List<Request> next = call.run(on);
@@ -84,7 +84,7 @@ class RoundTripsTest {
         return least;
     }
 
-    private static String show(List<Request> requests) {
+    static String show(List<Request> requests) {
         return requests.stream()
                 .map(request -> "  connection %d: %.200s%n".formatted(request.connection(), request.text()))
                 .collect(Collectors.joining());

@@ -63,7 +63,7 @@ final class UsualCalls implements AutoCloseable {
     private final LockClient locks;
     private final LockClient directLocks;
 
-    private interface Work {
+    interface Work {
         void run() throws Exception;
     }
 
@@ -119,7 +119,7 @@ final class UsualCalls implements AutoCloseable {
         return UUID.randomUUID().toString();
     }
 
-    private static List<Request> record(Wire wire, Work work) throws Exception {
+    static List<Request> record(Wire wire, Work work) throws Exception {
         var unusedEarlier = wire.drain();
         work.run();
         Patiently.await("the last answer", MAX_WAIT, wire::isSettled);

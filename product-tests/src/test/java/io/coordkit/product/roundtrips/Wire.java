@@ -30,6 +30,7 @@ final class Wire implements AutoCloseable {
     private final ServerSocket listener = new ServerSocket(0, 50, InetAddress.getLoopbackAddress());
     private final Queue<Link> links = new ConcurrentLinkedQueue<>();
     private final Queue<Request> requests = new ConcurrentLinkedQueue<>();
+    private final boolean isPoolManual;
 
     /** @param text what is readable of it */
     record Request(int connection, String text) {}
@@ -39,6 +40,12 @@ final class Wire implements AutoCloseable {
     }
 
     Wire(String server) throws IOException {
+        this(server, true);
+    }
+
+    /** @param autoCommit that of the pool's idle connections */
+    Wire(String server, boolean autoCommit) throws IOException {
+        isPoolManual = !autoCommit;
         int port = Integer.parseInt(
                 PORT.matcher(server).results().findFirst().orElseThrow().group(1));
         start(() -> {
@@ -61,9 +68,10 @@ final class Wire implements AutoCloseable {
         return Stream.generate(requests::poll).takeWhile(Objects::nonNull).toList();
     }
 
-    /** Whether all requests are answered, and auto-commit is on again. That may happen after a call has returned. */
+    /** Whether all requests are answered, and auto-commit is as the pool sets it. That may happen after a call has returned. */
     boolean isSettled() {
-        return links.stream().allMatch(link -> link.client.isClosed() || (link.isAnswered && !link.isManual));
+        return links.stream()
+                .allMatch(link -> link.client.isClosed() || (link.isAnswered && link.isManual == isPoolManual));
     }
 
     private static void start(Task task) {

@@ -1,0 +1,67 @@
+package io.coordkit.product.roundtrips;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.Coordkit;
+import io.coordkit.product.roundtrips.Wire.Request;
+import io.coordkit.testkit.server.Servers;
+import io.coordkit.txn.Codec;
+import io.coordkit.txn.ParticipantType;
+import io.coordkit.txn.tcc.TccSteps;
+import java.time.Duration;
+import java.util.List;
+import java.util.UUID;
+import org.jdbi.v3.core.Jdbi;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/**
+ * Pins the round trips of TCC with two participants whose steps use Jdbi. Before each of their writes, the driver asks
+ * MySQL whether the session is read-only. It does not ask MariaDB, so {@link RoundTripsTest} cannot see that.
+ */
+@Tag("conformance")
+class MySqlRoundTripsTest {
+    private static final ParticipantType<String, Void> STOCK = ParticipantType.of("stock", Codec.text());
+    private static final ParticipantType<String, Void> WALLET = ParticipantType.of("wallet", Codec.text());
+    private static final String NOTE = "INSERT INTO effect VALUES (?)";
+    private static final TccSteps<String, Void> STEPS = TccSteps.of(
+            (step, book) -> {
+                step.handle().execute(NOTE, "tried");
+                return null;
+            },
+            (step, book, none) -> step.handle().execute(NOTE, "confirmed"),
+            (step, book, none) -> {});
+
+    @ParameterizedTest
+    @CsvSource({"false, true, 25", "true, true, 21", "true, false, 20"})
+    void tccWithJdbi(boolean useLocalSessionState, boolean autoCommit, int expected) throws Exception {
+        String url = Servers.shared()
+                .mySql()
+                .createDatabase("trips_" + UUID.randomUUID().toString().replace('-', '_'));
+        Jdbi.create(url).useHandle(db -> db.execute("CREATE TABLE effect (what VARCHAR(100))"));
+        try (Wire wire = new Wire(url, autoCommit);
+                HikariDataSource pool = new HikariDataSource()) {
+            pool.setJdbcUrl(wire.uriOf(url) + "&useLocalSessionState=" + useLocalSessionState);
+            pool.setAutoCommit(autoCommit);
+            try (Coordkit kit = Coordkit.on(pool)
+                    .participant(STOCK, STEPS)
+                    .participant(WALLET, STEPS)
+                    .open()) {
+                List<Request> least =
+                        RoundTripsTest.least(expected, kit, on -> UsualCalls.record(wire, () -> sell(on)));
+
+                assertThat(least.size()).as("%n%s", RoundTripsTest.show(least)).isEqualTo(expected);
+            }
+        }
+    }
+
+    private static void sell(Coordkit kit) throws InterruptedException {
+        kit.tcc()
+                .begin(UUID.randomUUID().toString())
+                .awaitPhase2(Duration.ofMinutes(1))
+                .run(tx -> tx.enlist(STOCK, "atlas") + tx.enlist(WALLET, "atlas"))
+                .orElseThrow();
+    }
+}
