@@ -1,28 +1,26 @@
--- The tables that Seata needs on PostgreSQL for Try-Confirm-Cancel, with the indexes that its manual asks for.
+-- The tables that Seata needs on MySQL for Try-Confirm-Cancel, with the indexes that its manual asks for.
 
 -- The server's store.
 CREATE TABLE global_table (
-  xid TEXT PRIMARY KEY, transaction_id BIGINT, status SMALLINT, begin_time BIGINT, timeout INT,
-  application_id TEXT, transaction_service_group TEXT, transaction_name TEXT, application_data TEXT,
-  gmt_create TIMESTAMP(0), gmt_modified TIMESTAMP(0)
+  xid VARCHAR(128) PRIMARY KEY, transaction_id BIGINT, status TINYINT, begin_time BIGINT, timeout INT,
+  application_id VARCHAR(32), transaction_service_group VARCHAR(32), transaction_name VARCHAR(128),
+  application_data VARCHAR(2000), gmt_create DATETIME, gmt_modified DATETIME,
+  KEY (status, gmt_modified), KEY (transaction_id)
 );
-CREATE INDEX ON global_table (status, gmt_modified);
-CREATE INDEX ON global_table (transaction_id);
 
 CREATE TABLE branch_table (
-  branch_id BIGINT PRIMARY KEY, xid TEXT, transaction_id BIGINT, status SMALLINT, branch_type TEXT,
-  resource_group_id TEXT, resource_id TEXT, client_id TEXT, application_data TEXT,
-  gmt_create TIMESTAMP, gmt_modified TIMESTAMP
+  branch_id BIGINT PRIMARY KEY, xid VARCHAR(128), transaction_id BIGINT, status TINYINT, branch_type VARCHAR(8),
+  resource_group_id VARCHAR(32), resource_id VARCHAR(256), client_id VARCHAR(64), application_data VARCHAR(2000),
+  gmt_create DATETIME(6), gmt_modified DATETIME(6),
+  KEY (xid)
 );
-CREATE INDEX ON branch_table (xid);
 
 -- It stays empty, but the server deletes from it.
-CREATE TABLE lock_table (row_key TEXT PRIMARY KEY, xid TEXT, branch_id BIGINT, status SMALLINT);
+CREATE TABLE lock_table (row_key VARCHAR(128) PRIMARY KEY, xid VARCHAR(128), branch_id BIGINT, status TINYINT, KEY (xid));
 
 -- The participants' fence.
 CREATE TABLE tcc_fence_log (
-  xid TEXT, branch_id BIGINT, action_name TEXT, status SMALLINT, gmt_create TIMESTAMP(3), gmt_modified TIMESTAMP(3),
-  PRIMARY KEY (xid, branch_id)
+  xid VARCHAR(128), branch_id BIGINT, action_name VARCHAR(64), status TINYINT,
+  gmt_create DATETIME(3), gmt_modified DATETIME(3),
+  PRIMARY KEY (xid, branch_id), KEY (gmt_modified), KEY (status)
 );
-CREATE INDEX ON tcc_fence_log (gmt_modified);
-CREATE INDEX ON tcc_fence_log (status);

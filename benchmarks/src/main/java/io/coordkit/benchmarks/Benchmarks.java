@@ -2,18 +2,10 @@ package io.coordkit.benchmarks;
 
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.logging.LogManager;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
-import org.jspecify.annotations.Nullable;
-import org.openjdk.jmh.results.Result;
 import org.openjdk.jmh.results.RunResult;
-import org.openjdk.jmh.runner.NoBenchmarksException;
 import org.openjdk.jmh.runner.Runner;
 import org.openjdk.jmh.runner.RunnerException;
 import org.openjdk.jmh.runner.options.OptionsBuilder;
@@ -22,19 +14,9 @@ import org.openjdk.jmh.runner.options.TimeValue;
 /**
  * Runs the benchmarks. Prints each result of Coordkit next to the result of a comparable library. Compare only ratios
  * from a single run, because machines differ and are noisy.
- *
- * <p>The name of a benchmark method ends with the measured implementation: {@code handOverCoordkit},
- * {@code handOverPeer}.
  */
 public final class Benchmarks {
     private static final String ALL = ".*";
-    private static final List<String> IMPLEMENTATIONS = List.of("Coordkit", "Peer");
-    private static final String IDS = "\\.Id";
-    private static final String OTHERS = "Lock|Tcc";
-    /** Each method of these JMH benchmarks starts a slow server. */
-    private static final String ONLY_IF_NAMED = "(Etcd|ZooKeeper)LockBenchmark";
-
-    private static final double MICROS = 1e6;
 
     private Benchmarks() {}
 
@@ -46,10 +28,8 @@ public final class Benchmarks {
         String chosen = args.length > 0 ? args[0] : ALL;
         LogManager.getLogManager().reset(); // some peers would print log lines
         List<Runnable> tables = new ArrayList<>();
-        ReadmeTable readme = ReadmeTable.measure(row -> isNamed(chosen, row));
-        if (!readme.isEmpty()) {
-            show(tables, readme::print);
-        }
+        showPeers(tables, PeerTable.measure(ReadmeTable.ROWS, row -> isNamed(chosen, "ReadmeTable." + row)));
+        showPeers(tables, PeerTable.measure(FurtherTable.ROWS, row -> isNamed(chosen, "FurtherTable." + row)));
         if (isChosen(chosen, TransferTable.class)) {
             show(tables, TransferTable.measure()::print);
         }
@@ -73,25 +53,18 @@ public final class Benchmarks {
         if (isChosen(chosen, OverloadTable.class)) {
             show(tables, OverloadTable.measure()::print);
         }
-        if (isNamed(chosen, "SeataTable")) {
-            show(tables, SeataTable.measure()::print);
-        }
-        for (Database database : Database.values()) {
+        for (Database database : Database.INSTALLED) {
             if (isNamed(chosen, "FullTables." + database)) {
                 show(tables, FullTables.measure(database)::print);
             }
             if (isNamed(chosen, "WaitingTable." + database)) {
                 show(tables, WaitingTable.measure(database)::print);
             }
+        }
+        for (Database database : Database.values()) {
             if (isNamed(chosen, "CostTable." + database)) {
                 show(tables, CostTable.measure(database)::print);
             }
-        }
-        List<Database> forTwoPhase = Stream.of(Database.values())
-                .filter(database -> isNamed(chosen, "TwoPhaseTable." + database))
-                .toList();
-        if (!forTwoPhase.isEmpty()) {
-            show(tables, TwoPhaseTable.measure(forTwoPhase)::print);
         }
         for (ReleaseLoad load : ReleaseLoad.values()) {
             for (Database database : Database.values()) {
@@ -137,16 +110,13 @@ public final class Benchmarks {
         if (isNamed(chosen, "Unfinished")) {
             show(tables, UnfinishedTable.measure()::print);
         }
-        List<RunResult> results = new ArrayList<>(run(chosen, OTHERS, 1)); // ids need little time to warm up
-        results.addAll(run(chosen, chosen.equals(ALL) ? IDS + "|" + ONLY_IF_NAMED : IDS, 3));
-        if (results.isEmpty() && tables.isEmpty()) {
-            throw new IllegalArgumentException("No benchmark matches " + chosen);
-        }
-        IdTable.print(results);
-        TccTable.print(results);
-        printPairs(results);
-        if (!results.isEmpty()) {
+        if (isChosen(chosen, TccBenchmark.class)) {
+            Collection<RunResult> results = runWithJmh(TccBenchmark.class);
             tables.forEach(Runnable::run); // again, because JMH has printed many lines since
+            show(tables, () -> TccTable.print(results));
+        }
+        if (tables.isEmpty()) {
+            throw new IllegalArgumentException("No benchmark matches " + chosen);
         }
         System.out.println("On " + Runtime.getRuntime().availableProcessors() + " processors, Java " + Runtime.version()
                 + ", servers on loopback");
@@ -156,6 +126,12 @@ public final class Benchmarks {
     private static void show(List<Runnable> shown, Runnable table) {
         table.run();
         shown.add(table);
+    }
+
+    private static void showPeers(List<Runnable> shown, PeerTable table) {
+        if (!table.isEmpty()) {
+            show(shown, table::print);
+        }
     }
 
     private static boolean isChosen(String pattern, Class<?> benchmark) {
@@ -168,74 +144,15 @@ public final class Benchmarks {
                 && Pattern.compile(pattern).matcher(benchmark).find();
     }
 
-    /** Runs the chosen benchmarks, except those that match the other pattern. There may be none. */
-    private static Collection<RunResult> run(String chosen, String except, int warmUpSeconds) throws RunnerException {
-        try {
-            return new Runner(new OptionsBuilder()
-                            .include(chosen)
-                            .exclude(except)
-                            .forks(1)
-                            .warmupIterations(1)
-                            .warmupTime(TimeValue.seconds(warmUpSeconds))
-                            .measurementIterations(3)
-                            .measurementTime(TimeValue.milliseconds(700))
-                            .build())
-                    .run();
-        } catch (NoBenchmarksException none) {
-            return List.of();
-        }
-    }
-
-    private static void printPairs(Collection<RunResult> results) {
-        Map<String, Map<String, Double>> rows = new TreeMap<>();
-        results.forEach(result -> add(rows, result));
-        if (rows.isEmpty()) {
-            return;
-        }
-        System.out.printf("%n%-22s %14s %14s %8s%n", "microseconds each", "Coordkit", "peer", "faster");
-        rows.forEach(Benchmarks::print);
-    }
-
-    private static void add(Map<String, Map<String, Double>> rows, RunResult result) {
-        String benchmark = result.getParams().getBenchmark();
-        String[] parts = benchmark.split("\\.", -1);
-        String store = parts[parts.length - 2].replace("LockBenchmark", "").toLowerCase(Locale.ROOT);
-        String method = parts[parts.length - 1];
-        IMPLEMENTATIONS.stream()
-                .filter(method::endsWith)
-                .max(Comparator.comparing(String::length))
-                .ifPresent(who -> rows.computeIfAbsent(
-                                store + " " + method.substring(0, method.length() - who.length()),
-                                key -> new TreeMap<>())
-                        .put(who, micros(result)));
-    }
-
-    /** The time per operation, even if eight threads run. Some benchmarks measure the time themselves. */
-    private static double micros(RunResult result) {
-        @SuppressWarnings("rawtypes") // JMH declares the raw type
-        Map<String, Result> own = result.getSecondaryResults();
-        Result<?> nanos = own.get("waitedNanos");
-        Result<?> count = own.get("handOvers");
-        return nanos != null && count != null
-                ? nanos.getScore() / count.getScore() / 1_000
-                : MICROS / result.getPrimaryResult().getScore();
-    }
-
-    private static void print(String what, Map<String, Double> row) {
-        Double ours = row.get("Coordkit");
-        if (ours != null) {
-            Double peer = row.get("Peer");
-            System.out.printf(
-                    Locale.ROOT,
-                    "%-22s %14.2f %14s %8s%n",
-                    what,
-                    ours,
-                    text(peer),
-                    text(peer == null ? null : peer / ours));
-        }
-    }
-
-    private static String text(@Nullable Double number) {
-        return number == null ? "-" : String.format(Locale.ROOT, "%.2f", number);
+    private static Collection<RunResult> runWithJmh(Class<?> benchmark) throws RunnerException {
+        return new Runner(new OptionsBuilder()
+                        .include(benchmark.getName())
+                        .forks(1)
+                        .warmupIterations(1)
+                        .warmupTime(TimeValue.seconds(3))
+                        .measurementIterations(3)
+                        .measurementTime(TimeValue.milliseconds(700))
+                        .build())
+                .run();
     }
 }

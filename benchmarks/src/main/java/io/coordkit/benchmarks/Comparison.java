@@ -1,11 +1,18 @@
 package io.coordkit.benchmarks;
 
 import io.coordkit.benchmarks.Rounds.Workers;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What Coordkit and one peer have reached in the same run, as the cells of Markdown tables.
@@ -17,6 +24,7 @@ import java.util.Objects;
  */
 record Comparison(String ours, String peers, Ratio ratio, String remark) {
     private static final String PEER = "peer";
+    private static final String RESULT = "RESULT";
     private static final int WARM_UP_TURNS = 5;
 
     /** Warms both programs up in turns, each for the given time. Few threads leave the compiler processor time. */
@@ -53,6 +61,36 @@ record Comparison(String ours, String peers, Ratio ratio, String remark) {
         List<Double> ours = Objects.requireNonNull(rates.get(RateTable.COORDKIT));
         List<Double> peers = Objects.requireNonNull(rates.get(PEER));
         return new Comparison(perSecond(ours, batch), perSecond(peers, batch), Ratio.of(ours, peers), "");
+    }
+
+    /** Runs a main class in a new JVM, and returns what it has passed to {@link #tellParent}. */
+    static Comparison ofProcess(Class<?> main, String argument) throws IOException {
+        List<String> command = new ArrayList<>(
+                List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
+        ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
+                .filter(option -> option.startsWith("-D"))
+                .forEach(command::add);
+        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName(), argument));
+        Process process = new ProcessBuilder(command)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        try (BufferedReader output = process.inputReader()) {
+            String[] parts = output.lines().toList().stream()
+                    .filter(line -> line.startsWith(RESULT))
+                    .findFirst()
+                    .orElseThrow(() -> new IOException(main.getSimpleName() + " has ended without a result"))
+                    .split("\t", -1);
+            Ratio ratio =
+                    new Ratio(Double.parseDouble(parts[3]), Double.parseDouble(parts[4]), Double.parseDouble(parts[5]));
+            return new Comparison(parts[1], parts[2], ratio, parts[6]);
+        }
+    }
+
+    void tellParent() {
+        System.out.println(); // a child process may have left its last line open
+        System.out.println(Stream.of(RESULT, ours, peers, ratio.median(), ratio.low(), ratio.high(), remark)
+                .map(String::valueOf)
+                .collect(Collectors.joining("\t")));
     }
 
     /** Compares times in milliseconds, one for each round. */

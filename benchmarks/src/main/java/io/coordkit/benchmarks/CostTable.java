@@ -63,10 +63,8 @@ final class CostTable {
             }
         }
         // Writes have a round of their own, because counting them takes the database's time.
-        Callable<Map<String, Long>> writes = switch (database) {
-            case POSTGRESQL -> writesOfPostgreSql(bank);
-            case MARIADB -> writesOfMariaDb(bank);
-        };
+        Callable<Map<String, Long>> writes =
+                database == Database.POSTGRESQL ? writesOfPostgreSql(bank) : writesOfInnoDb(bank);
         for (Map.Entry<String, Workers> program : programs.entrySet()) {
             run(bank, program.getKey(), program.getValue(), writes);
         }
@@ -97,11 +95,14 @@ final class CostTable {
     }
 
     /** InnoDB has no counter for index entries. */
-    private static Callable<Map<String, Long>> writesOfMariaDb(Bank bank) throws SQLException {
+    private Callable<Map<String, Long>> writesOfInnoDb(Bank bank) throws SQLException {
         bank.execute("SET GLOBAL innodb_monitor_enable = 'trx_rw_commits'");
         String commits = "SELECT count FROM information_schema.innodb_metrics WHERE name = 'trx_rw_commits'";
         String bytes =
                 "SELECT variable_value FROM information_schema.global_status WHERE variable_name = 'INNODB_LSN_CURRENT'";
+        if (database == Database.MYSQL) {
+            return () -> Map.of("forced commits", bank.number(commits));
+        }
         return () -> new TreeMap<>(Map.of("forced commits", bank.number(commits), "logged bytes", bank.number(bytes)));
     }
 

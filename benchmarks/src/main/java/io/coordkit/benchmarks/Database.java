@@ -1,8 +1,10 @@
 package io.coordkit.benchmarks;
 
 import io.coordkit.testkit.server.MariaDbServer;
+import io.coordkit.testkit.server.MySqlServer;
 import io.coordkit.testkit.server.PostgreSqlServer;
 import io.coordkit.testkit.server.SqlServer;
+import java.util.List;
 
 /**
  * The databases on which transfers are measured. Their servers force each commit to disk. They have larger buffers and
@@ -10,7 +12,12 @@ import io.coordkit.testkit.server.SqlServer;
  */
 enum Database {
     POSTGRESQL("PostgreSQL"),
-    MARIADB("MariaDB");
+    MARIADB("MariaDB"),
+    /** With its default, a binary log. It needs the program {@code mysqld} of MySQL, or Docker. */
+    MYSQL("MySQL");
+
+    /** Those that {@code make bench} installs. */
+    static final List<Database> INSTALLED = List.of(POSTGRESQL, MARIADB);
 
     private final String title;
 
@@ -22,6 +29,9 @@ enum Database {
         return switch (this) {
             case POSTGRESQL -> PostgreSqlServer.start("--shared_buffers=1GB", "--max_wal_size=4GB");
             case MARIADB -> MariaDbServer.start("--innodb-buffer-pool-size=1G", "--innodb-log-file-size=512M");
+            case MYSQL ->
+                MySqlServer.startWith(
+                        "--log-bin=bin", "--innodb-buffer-pool-size=1G", "--innodb-redo-log-capacity=512M");
         };
     }
 

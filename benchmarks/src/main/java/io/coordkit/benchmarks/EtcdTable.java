@@ -63,7 +63,7 @@ final class EtcdTable implements AutoCloseable {
     private Pair coordkit() {
         LockClient locks = EtcdLocks.connect("etcd://" + address);
         open.add(locks::close);
-        return Pair.of(locks);
+        return Pair.reentrant(locks);
     }
 
     private Client jetcd() {

@@ -8,6 +8,9 @@ import com.arjuna.ats.internal.arjuna.objectstore.slot.SlotStoreAdaptor;
 import com.arjuna.ats.internal.arjuna.objectstore.slot.SlotStoreEnvironmentBean;
 import com.arjuna.common.internal.util.propertyservice.BeanPopulator;
 import jakarta.transaction.TransactionManager;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 
 /** Starts Narayana with the log in files that is fastest for many threads, {@code DiskSlots}, and forced writes. */
@@ -18,10 +21,10 @@ final class Narayana {
 
     private Narayana() {}
 
-    /**
-     * Returns the transaction manager. Narayana has only one in a process, so a second call keeps the first directory.
-     */
-    static TransactionManager start(Path directory) throws CoreEnvironmentBeanException {
+    /** Returns the transaction manager. Narayana has only one in a process, so its log stays until the process ends. */
+    static TransactionManager start() throws CoreEnvironmentBeanException, IOException {
+        Path directory = Files.createTempDirectory("coordkit-narayana");
+        Runtime.getRuntime().addShutdownHook(new Thread(() -> delete(directory)));
         BeanPopulator.getDefaultInstance(CoreEnvironmentBean.class).setNodeIdentifier("1");
         SlotStoreEnvironmentBean slots = BeanPopulator.getDefaultInstance(SlotStoreEnvironmentBean.class);
         slots.setBackingSlotsClassName(DiskSlots.class.getName());
@@ -37,5 +40,13 @@ final class Narayana {
             bean.setObjectStoreDir(directory.toString());
         }
         return com.arjuna.ats.jta.TransactionManager.transactionManager();
+    }
+
+    private static void delete(Path directory) {
+        try {
+            Directories.delete(directory);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 }

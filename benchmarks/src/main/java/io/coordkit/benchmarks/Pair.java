@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
 
 /** Acquires a lock and releases it. */
@@ -28,6 +29,18 @@ interface Pair {
                 hold.check();
             }
         };
+    }
+
+    /** Uses the reentrant locks of this client, whose unlock waits for the store as those of the peers do. */
+    static Pair reentrant(LockClient locks) {
+        return (name, held) -> lockAndUnlock(locks.mutex(name).asReentrantLock(), held);
+    }
+
+    @SuppressWarnings("LockNotBeforeTry") // nothing happens in between that could fail
+    static void lockAndUnlock(Lock lock, Runnable held) {
+        lock.lock();
+        held.run();
+        lock.unlock();
     }
 
     /** Lets each thread use a lock of its own, all through the same client. */

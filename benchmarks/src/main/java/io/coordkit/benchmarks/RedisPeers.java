@@ -56,11 +56,6 @@ final class RedisPeers implements AutoCloseable {
         return locks;
     }
 
-    /** The reentrant lock, whose unlock waits for Redis as those of the peers do. */
-    static Pair reentrant(LockClient locks) {
-        return (name, held) -> lockAndUnlock(locks.mutex(name).asReentrantLock(), held);
-    }
-
     /** A new client with Redisson's default settings. */
     RedissonClient redisson() {
         Config config = new Config();
@@ -73,7 +68,7 @@ final class RedisPeers implements AutoCloseable {
     /** Redisson's own lock. */
     Pair rLock() {
         RedissonClient redisson = redisson();
-        return (name, held) -> lockAndUnlock(redisson.getLock("redisson:" + name), held);
+        return (name, held) -> Pair.lockAndUnlock(redisson.getLock("redisson:" + name), held);
     }
 
     /** The lock of Spring Integration, which is woken by messages instead of asking again and again. */
@@ -90,14 +85,7 @@ final class RedisPeers implements AutoCloseable {
         registry.setRedisLockType(type);
         open.add(registry::destroy);
         open.add(factory::destroy);
-        return (name, held) -> lockAndUnlock(registry.obtain(name), held);
-    }
-
-    @SuppressWarnings("LockNotBeforeTry") // nothing happens in between that could fail
-    static void lockAndUnlock(Lock lock, Runnable held) {
-        lock.lock();
-        held.run();
-        lock.unlock();
+        return (name, held) -> Pair.lockAndUnlock(registry.obtain(name), held);
     }
 
     /**
@@ -112,7 +100,7 @@ final class RedisPeers implements AutoCloseable {
     /** A local lock that threads get in the order of their arrival, as those of one lock client do. */
     static Pair fairLocalLock() {
         Lock lock = new ReentrantLock(true);
-        return (name, held) -> lockAndUnlock(lock, held);
+        return (name, held) -> Pair.lockAndUnlock(lock, held);
     }
 
     /** One message for each hand-over between these clients, and nothing else. */

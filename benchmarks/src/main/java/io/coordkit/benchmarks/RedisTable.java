@@ -51,8 +51,8 @@ final class RedisTable {
             // No other row uses the code with which clients wait for each other.
             Rounds.warmUp(CONTENDERS, clients, TimeUnit.SECONDS.toNanos(5));
             table.rows.put("one name, 8 clients", Rounds.compare(CONTENDERS, clients));
-            each.put("Lettuce", RedisPeers.reentrant(peers.locksOverLettuce()));
-            each.put("Redisson", RedisPeers.reentrant(peers.locksOverRedisson()));
+            each.put("Lettuce", Pair.reentrant(peers.locksOverLettuce()));
+            each.put("Redisson", Pair.reentrant(peers.locksOverRedisson()));
             Rounds.warmUp(2, workers(each, Pair::ownNames), TimeUnit.SECONDS.toNanos(1));
             for (int count : new int[] {1, 8}) {
                 table.rows.put(
@@ -71,12 +71,22 @@ final class RedisTable {
         return beside(RedisPeers::rLock, network, warmUp);
     }
 
+    /** Eight clients with reentrant locks, which they release at once. Both sides wait for the release. */
+    static Comparison oneNameBesideRLock(Network network, Duration warmUp) throws Exception {
+        try (RedisPeers peers = new RedisPeers(network)) {
+            Workers coordkit = Pair.contended(CONTENDERS, () -> Pair.reentrant(peers.locksWithDefaults()));
+            Workers redisson = Pair.contended(CONTENDERS, peers::rLock);
+            Comparison.warmUp(CONTENDERS, coordkit, redisson, warmUp);
+            return Comparison.ofRounds(CONTENDERS, coordkit, redisson, Rounds.USUAL_ROUND);
+        }
+    }
+
     /** Eight threads with reentrant locks of their own. Both sides wait for the release. */
     private static Comparison beside(Function<RedisPeers, Pair> peer, Network network, Duration warmUp)
             throws Exception {
         try (RedisPeers peers = new RedisPeers(network)) {
             return Comparison.ofOwnLocks(
-                    CONTENDERS, RedisPeers.reentrant(peers.locksWithDefaults()), peer.apply(peers), warmUp);
+                    CONTENDERS, Pair.reentrant(peers.locksWithDefaults()), peer.apply(peers), warmUp);
         }
     }
 
@@ -91,13 +101,13 @@ final class RedisTable {
                 RedisPeers third = new RedisPeers(network);
                 LockClient locks = RedlockLocks.using(List.of(first.redisson(), second.redisson(), third.redisson()))) {
             List<RedissonClient> nodes = List.of(first.redisson(), second.redisson(), third.redisson());
-            Pair redisson = (name, held) -> RedisPeers.lockAndUnlock(
+            Pair redisson = (name, held) -> Pair.lockAndUnlock(
                     new org.redisson.RedissonRedLock(nodes.stream()
                             .map(node -> node.getLock("redisson:" + name))
                             .toArray(RLock[]::new)),
                     held);
             locks.mutex("first").acquire(Duration.ofMinutes(1)).close(); // new servers do not vote for 30 s
-            return Comparison.ofOwnLocks(CONTENDERS, RedisPeers.reentrant(locks), redisson, warmUp);
+            return Comparison.ofOwnLocks(CONTENDERS, Pair.reentrant(locks), redisson, warmUp);
         }
     }
 

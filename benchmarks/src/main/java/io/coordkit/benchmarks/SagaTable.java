@@ -19,7 +19,7 @@ final class SagaTable {
     /** Takes four minutes. */
     static RateTable measure() throws Exception {
         RateTable table = new RateTable("sagas per second", Rounds.scaled(TransferTable.ROUND));
-        for (Database database : Database.values()) {
+        for (Database database : Database.INSTALLED) {
             measure(table, database);
         }
         return table;

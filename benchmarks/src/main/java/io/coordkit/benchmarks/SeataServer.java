@@ -1,6 +1,7 @@
 package io.coordkit.benchmarks;
 
 import io.coordkit.testkit.server.FreePort;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -11,9 +12,10 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 
 /**
- * The server of Seata on loopback, in a process of its own. It stores its transactions in PostgreSQL.
+ * The server of Seata on loopback, in a process of its own. It stores its transactions in MySQL.
  * Maven downloads the server, so no module of the build depends on it.
  */
 final class SeataServer implements AutoCloseable {
@@ -39,7 +41,7 @@ final class SeataServer implements AutoCloseable {
      * @param url the JDBC URL of the database, with user and password
      */
     static SeataServer start(Path directory, String url) throws IOException, InterruptedException, SQLException {
-        try (Connection connection = DriverManager.getConnection(url);
+        try (Connection connection = DriverManager.getConnection(url + "&allowMultiQueries=true");
                 Statement statement = connection.createStatement()) {
             statement.execute(Files.readString(PROJECT.resolve("tables.sql")));
         }
@@ -48,7 +50,7 @@ final class SeataServer implements AutoCloseable {
         Process process = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                         "-cp",
-                        classPath(directory),
+                        driver() + File.pathSeparator + classPath(directory),
                         "-Duser.home=" + directory, // for the logs of its libraries
                         "-Dlogging.config=" + PROJECT.resolve("logback.xml").toUri(),
                         "-Dserver.address=127.0.0.1",
@@ -56,11 +58,11 @@ final class SeataServer implements AutoCloseable {
                         "-Dseata.server.service-port=" + port,
                         "-Dseata.store.mode=db",
                         "-Dseata.store.db.datasource=hikari",
-                        "-Dseata.store.db.db-type=postgresql",
-                        "-Dseata.store.db.driver-class-name=org.postgresql.Driver",
+                        "-Dseata.store.db.db-type=mysql",
+                        "-Dseata.store.db.driver-class-name=com.mysql.cj.jdbc.Driver",
                         "-Dseata.store.db.url=" + url,
-                        "-Dseata.store.db.user=in-the-url",
-                        "-Dseata.store.db.password=in-the-url",
+                        "-Dseata.store.db.user=" + parameter(url, "user"),
+                        "-Dseata.store.db.password=" + parameter(url, "password"),
                         "-Dseata.store.db.min-conn=" + Bank.CONNECTIONS,
                         "-Dseata.store.db.max-conn=" + Bank.CONNECTIONS,
                         "-Dseata.store.db.distributed-lock-table=", // only several servers need it
@@ -77,6 +79,18 @@ final class SeataServer implements AutoCloseable {
             }
         }
         return server;
+    }
+
+    private static String parameter(String url, String name) {
+        return url.replaceFirst(".*[?&]" + name + "=([^&]*).*", "$1");
+    }
+
+    /** The server uses the same driver as the other programs. */
+    private static String driver() {
+        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
+                .filter(entry -> entry.contains("mysql-connector-j"))
+                .findFirst()
+                .orElseThrow();
     }
 
     private static String classPath(Path directory) throws IOException, InterruptedException {

@@ -1,18 +1,16 @@
 package io.coordkit.benchmarks;
 
-import io.coordkit.benchmarks.Rounds.Workers;
 import io.coordkit.testkit.server.SqlServer;
-import io.coordkit.testkit.server.TcpProxy;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.List;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
+import java.util.logging.LogManager;
 
 /**
  * Compares how many transfers per second Coordkit and Seata complete over the network. Each has a database on the same
- * PostgreSQL server, with the accounts, the guards and the log. Both answer when both participants have confirmed.
+ * MySQL server, with the accounts, the guards and the log. Both answer when both participants have confirmed. Both use
+ * the driver's defaults.
  *
  * <p><b>Coordkit:</b> the coordinator runs in the caller's process. It calls each participant twice, over gRPC.
  *
@@ -22,76 +20,39 @@ import java.util.concurrent.TimeUnit;
  */
 final class SeataTable {
     private static final int THREADS = 16;
+    private static final Duration WARM_UP = Duration.ofSeconds(40);
+
     /** With a delay, a transfer takes so long that the end of a shorter round would distort the rate. */
     private static final Duration LONG_ROUND = Duration.ofMillis(750);
-    /** After this time, background work has ended, and a pool checks a connection before it lends it. */
-    private static final Duration IDLE = Duration.ofSeconds(2);
 
     private SeataTable() {}
 
-    /** Takes six minutes. */
-    static RateTable measure() throws Exception {
-        return measure(
-                new RateTable("transfers per second over the network", TransferTable.ROUND), Duration.ofSeconds(150));
+    /** Each measurement has a process of its own, because Seata's client connects only once in a process. */
+    static PeerTable.Results withAndWithoutDelay() throws IOException {
+        return new PeerTable.Results(
+                Comparison.ofProcess(SeataTable.class, "direct"), Comparison.ofProcess(SeataTable.class, "delayed"));
     }
 
-    /**
-     * Compares 16 threads with a delay, and then without. Seata's client connects only once in a process, and its server
-     * would need a second long warm-up. So all programs keep running. Their URLs name a proxy first and the database
-     * second, and their pools connect directly when the proxy has ended.
-     */
-    @SuppressWarnings("try") // the proxy ends before the programs
-    static ReadmeTable.Results withAndWithoutDelay(Duration warmUp, Duration secondWarmUp) throws Exception {
+    public static void main(String[] args) throws Exception {
+        LogManager.getLogManager().reset();
         Path directory = Files.createTempDirectory("coordkit-seata");
-        try (SqlServer database = Database.POSTGRESQL.start();
-                TcpProxy proxy = TcpProxy.to(database.port());
-                Bank ours = Bank.create(proxyFirst(proxy, database, "coordkit"));
-                Bank theirs = Bank.create(proxyFirst(proxy, database, "seata"));
-                SeataServer server = SeataServer.start(directory, proxyFirst(proxy, database, "seata"));
+        try (Network network = args[0].equals("delayed") ? Network.delayed() : Network.direct();
+                SqlServer database = Database.MYSQL.start();
+                Bank ours = Bank.create(network.createDatabase(database, "coordkit"));
+                Bank theirs = Bank.create(network.createDatabase(database, "seata"));
+                SeataServer server = SeataServer.start(directory, network.createDatabase(database, "seata"));
                 SeataTransfer seata = new SeataTransfer(theirs, server);
                 GrpcLinks grpc = new GrpcLinks();
                 TccTransfer coordkit = new TccTransfer(ours, ours.pool(), TccTransfer.LEASE, grpc::link)) {
-            Comparison.warmUp(THREADS, coordkit.workers(), seata.workers(), warmUp);
-            proxy.delayReplies(Network.DELAY);
-            Comparison delayed = Comparison.ofRounds(THREADS, coordkit.workers(), seata.workers(), LONG_ROUND);
-            TimeUnit.NANOSECONDS.sleep(IDLE.toNanos());
-            proxy.close();
-            TimeUnit.NANOSECONDS.sleep(IDLE.toNanos());
-            Comparison.warmUp(THREADS, coordkit.workers(), seata.workers(), secondWarmUp);
-            Comparison direct = Comparison.ofRounds(THREADS, coordkit.workers(), seata.workers(), LONG_ROUND);
+            Comparison.warmUp(THREADS, coordkit.workers(), seata.workers(), WARM_UP);
+            Comparison result = Comparison.ofRounds(THREADS, coordkit.workers(), seata.workers(), LONG_ROUND);
             ours.checkBalances();
             theirs.checkBalances();
             seata.checkFence();
-            return new ReadmeTable.Results(direct, delayed);
+            result.tellParent();
         } finally {
             Directories.delete(directory);
         }
-    }
-
-    private static String proxyFirst(TcpProxy proxy, SqlServer server, String database) {
-        return server.createDatabase(database).replace(server.address(), proxy.address() + "," + server.address());
-    }
-
-    static RateTable measure(RateTable table, Duration warmUp) throws Exception {
-        Path directory = Files.createTempDirectory("coordkit-seata");
-        try (SqlServer database = Database.POSTGRESQL.start();
-                Bank ours = Bank.create(database.createDatabase("coordkit"));
-                Bank theirs = Bank.create(database.createDatabase("seata"));
-                SeataServer server = SeataServer.start(directory, database.jdbcUrl("seata"));
-                SeataTransfer seata = new SeataTransfer(theirs, server);
-                GrpcLinks grpc = new GrpcLinks();
-                TccTransfer coordkit = new TccTransfer(ours, ours.pool(), TccTransfer.LEASE, grpc::link);
-                TccTransfer lists = ListTransfer.open(ours, grpc::link)) {
-            Map<String, Workers> programs = RateTable.programs(coordkit.workers(), "Seata", seata.workers());
-            programs.put(ListTransfer.NAME, lists.workers());
-            TransferTable.warmUp(programs, warmUp);
-            TransferTable.measureLoads(table, Database.POSTGRESQL, List.of(ours, theirs), programs);
-            ours.checkBalances();
-            theirs.checkBalances();
-            seata.checkFence();
-            return table;
-        } finally {
-            Directories.delete(directory);
-        }
+        System.exit(0); // Seata leaves threads behind
     }
 }

@@ -49,7 +49,7 @@ final class SqlPeers implements AutoCloseable {
     Pair coordkit() {
         LockClient locks = SqlLocks.using(pool());
         open.add(0, locks::close);
-        return Pair.of(locks);
+        return Pair.reentrant(locks);
     }
 
     Pair shedLock() {

@@ -48,17 +48,17 @@ final class SqlTable {
         return databases.table;
     }
 
-    /** Eight threads with locks of their own, on PostgreSQL. */
+    /** Eight threads with locks of their own, on MySQL. */
     static Comparison ownLocks(Network network, Duration warmUp) throws Exception {
-        try (SqlServer server = Database.POSTGRESQL.start();
+        try (SqlServer server = Database.MYSQL.start();
                 SqlPeers peers = new SqlPeers(network.createDatabase(server, "locks"))) {
             return Comparison.ofOwnLocks(CLIENTS, peers.coordkit(), peers.shedLock(), warmUp);
         }
     }
 
-    /** Eight clients that work inside one lock, on PostgreSQL. */
+    /** Eight clients that work inside one lock, on MySQL. */
     static Comparison busyLock(Network network, Duration warmUp) throws Exception {
-        try (SqlServer server = Database.POSTGRESQL.start();
+        try (SqlServer server = Database.MYSQL.start();
                 SqlPeers peers = new SqlPeers(network.createDatabase(server, "locks"))) {
             return BusyLock.compare(CLIENTS, peers::coordkit, peers::shedLock, warmUp);
         }

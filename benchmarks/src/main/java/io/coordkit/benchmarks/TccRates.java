@@ -36,7 +36,7 @@ final class TccRates {
         PARTICIPANTS.forEach(name -> builder.participant(name, new IdleParticipant()));
         try (TxnLog log = FileTxnLog.open(directory.resolve("coordkit"));
                 Tcc tcc = builder.log(log).open()) {
-            TransactionManager narayana = Narayana.start(directory.resolve("narayana"));
+            TransactionManager narayana = Narayana.start();
             RateTable table = new RateTable("TCC, transactions per second");
             Rounds.warmUp(4, programs(tcc, narayana, 2), TimeUnit.SECONDS.toNanos(4));
             for (int threads : new int[] {160, 16, 1}) {

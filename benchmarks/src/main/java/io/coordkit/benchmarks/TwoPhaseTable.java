@@ -1,67 +1,43 @@
 package io.coordkit.benchmarks;
 
+import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.Coordkit;
+import io.coordkit.CoordkitSetup;
+import io.coordkit.benchmarks.Rounds.Workers;
 import io.coordkit.testkit.server.SqlServer;
-import jakarta.transaction.TransactionManager;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicLong;
+import javax.sql.XADataSource;
 
 /**
- * Compares how many two-phase commits per second Coordkit, Narayana and Atomikos make. Each transaction changes one row
- * in each of two servers. {@link TwoPhasePrograms} describes how the programs are set up.
+ * Compares how many two-phase commits per second Coordkit and Narayana make. Each transaction changes one random row in
+ * each of two servers, with the same statement and driver. Both sides return when both databases have committed.
+ * Coordkit has its log where {@code Coordkit.on} puts it, in the first database.
  */
 final class TwoPhaseTable {
-    /** Half of the 64 threads wait for connections. */
-    private static final int[] THREADS = {1, 16, 64};
-
-    /** Java's compiler needs this long, because it shares the processors with two servers. */
-    private static final Duration WARM_UP = Duration.ofSeconds(45);
+    private static final int THREADS = 16;
 
     private TwoPhaseTable() {}
 
-    /** Takes about four minutes for each database. */
-    static RateTable measure(List<Database> databases) throws Exception {
-        RateTable table = new RateTable("two-phase commits per second");
-        return withNarayana(narayana -> {
-            for (Database database : databases) {
-                measure(table, database, narayana);
-            }
-            return table;
-        });
-    }
-
-    interface NarayanaUse<T> {
-        T run(TransactionManager narayana) throws Exception;
-    }
-
-    /** Starts Narayana, and deletes its log afterwards. */
-    static <T> T withNarayana(NarayanaUse<T> use) throws Exception {
-        Path directory = Files.createTempDirectory("coordkit-narayana");
-        try {
-            return use.run(Narayana.start(directory));
-        } finally {
-            Directories.delete(directory);
-        }
-    }
-
-    /** Sixteen threads on PostgreSQL, with Coordkit's log where {@code Coordkit.on} puts it. */
-    static Comparison besideNarayana(TransactionManager narayana, Network network, Duration warmUp) throws Exception {
-        try (SqlServer one = Database.POSTGRESQL.start();
-                SqlServer two = Database.POSTGRESQL.start();
-                TwoPhasePrograms programs = TwoPhasePrograms.withKit(
-                        List.of(network.createDatabase(one, "bank"), network.createDatabase(two, "bank")), narayana)) {
-            return Comparison.ofRates(16, programs.named(RateTable.COORDKIT), programs.named("Narayana"), warmUp);
-        }
-    }
-
-    private static void measure(RateTable table, Database database, TransactionManager narayana) throws Exception {
+    static Comparison besideNarayana(Database database, Network network, Duration warmUp) throws Exception {
         try (SqlServer one = database.start();
                 SqlServer two = database.start();
-                TwoPhasePrograms programs = TwoPhasePrograms.on(one, two, narayana)) {
-            Rounds.warmUp(4, programs.all(), Rounds.scaled(WARM_UP).toNanos());
-            for (int threads : THREADS) {
-                table.measure(database + ", threads: " + threads, threads, programs.all());
+                HikariDataSource pool = new HikariDataSource()) {
+            List<String> urls = List.of(network.createDatabase(one, "bank"), network.createDatabase(two, "bank"));
+            Map<String, XADataSource> sources = TwoPhaseTransfer.createAccounts(urls);
+            pool.setJdbcUrl(urls.get(0));
+            CoordkitSetup setup = Coordkit.on(pool).name("bank");
+            sources.forEach(setup::xaDatabase);
+            try (Coordkit kit = setup.open();
+                    NarayanaTransfer narayana = new NarayanaTransfer(sources.values(), THREADS)) {
+                AtomicLong transfers = new AtomicLong();
+                Workers coordkit = thread -> () -> TwoPhaseTransfer.transfer(
+                        kit.twoPhase(), "order-" + transfers.incrementAndGet(), sources.keySet());
+                Comparison result = Comparison.ofRates(THREADS, coordkit, narayana.workers(), warmUp);
+                TwoPhaseTransfer.checkBalances(urls, transfers.get() + narayana.transfers());
+                return result;
             }
         }
     }

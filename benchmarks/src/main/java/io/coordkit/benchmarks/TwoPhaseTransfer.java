@@ -28,11 +28,9 @@ import org.postgresql.xa.PGXADataSource;
 
 /**
  * A two-phase commit of Coordkit that adds 1 to a random account in each database. It has the default settings and
- * {@link FileTxnLog}. It returns when the decision is on disk, and the databases commit afterwards. Thread-safe.
+ * {@link FileTxnLog}. Thread-safe.
  */
 final class TwoPhaseTransfer implements AutoCloseable {
-    static final int CONNECTIONS = 32;
-
     private final Set<String> databases;
     private final Path directory = Files.createTempDirectory("coordkit-two-phase");
     private final TxnLog log = FileTxnLog.open(directory);
@@ -43,8 +41,7 @@ final class TwoPhaseTransfer implements AutoCloseable {
     TwoPhaseTransfer(Map<String, XADataSource> sources) throws IOException {
         databases = sources.keySet();
         TwoPhaseCoordinator.Builder builder = TwoPhaseCoordinator.builder().log(log);
-        sources.forEach(
-                (name, source) -> builder.database(XaDatabase.of(name, source).withMaxConnections(CONNECTIONS)));
+        sources.forEach((name, source) -> builder.database(XaDatabase.of(name, source)));
         coordinator = builder.open();
     }
 
@@ -98,9 +95,12 @@ final class TwoPhaseTransfer implements AutoCloseable {
 
     /** Checks that each transfer has committed once in each database. No other program may have used them. */
     void checkBalances(List<String> urls) {
+        checkBalances(urls, transfers.get());
+    }
+
+    static void checkBalances(List<String> urls, long transfers) {
         for (String url : urls) {
-            Patiently.await(
-                    "the balances add up to " + transfers, Duration.ofSeconds(10), () -> sum(url) == transfers.get());
+            Patiently.await("the balances add up to " + transfers, Duration.ofSeconds(10), () -> sum(url) == transfers);
         }
     }
 

@@ -1,0 +1,44 @@
+package io.coordkit.benchmarks;
+
+import static io.coordkit.benchmarks.PeerTable.twice;
+
+import io.coordkit.benchmarks.PeerTable.Row;
+import java.util.List;
+
+/** The rows that only the manual's page has: the options of MySQL's driver, and the extras. */
+final class FurtherTable {
+    private static final String TCC = "Local TCC on MySQL, 16 threads";
+    private static final String DEFAULT_POOL = "Coordkit on a default pool";
+
+    static final List<Row> ROWS = List.of(
+            new Row("Tcc.Jdbc", TCC, "minimal JDBC", twice(LocalTccTable::besideMinimal, 25)),
+            new Row(
+                    "Tcc.SessionState",
+                    TCC + ", `useLocalSessionState=true`",
+                    DEFAULT_POOL,
+                    twice((network, warmUp) -> LocalTccTable.withLocalSessionState(true, network, warmUp), 10)),
+            new Row(
+                    "Tcc.AutoCommit",
+                    TCC + ", that option and no auto-commit",
+                    DEFAULT_POOL,
+                    twice((network, warmUp) -> LocalTccTable.withLocalSessionState(false, network, warmUp), 10)),
+            new Row("OwnLocks", "MySQL, 8 threads with their own locks", "ShedLock", twice(SqlTable::ownLocks, 5)),
+            new Row("BusyLock", "MySQL, 8 clients that compete for one lock", "ShedLock", twice(SqlTable::busyLock, 3)),
+            new Row(
+                    "Saga",
+                    "A saga with three local steps on PostgreSQL, 16 threads",
+                    "DBOS Transact",
+                    twice(SagaTable::besideDbos, 17)),
+            new Row(
+                    "Signal",
+                    "From a signal of another process to the saga's next step, on PostgreSQL",
+                    "DBOS Transact",
+                    twice(SignalTable::fromAnotherProcess, 15)),
+            new Row(
+                    "Messages",
+                    "Messages without keys on PostgreSQL, 16 threads",
+                    "Spring Modulith",
+                    twice(MessageTable::besideModulith, 14)));
+
+    private FurtherTable() {}
+}
