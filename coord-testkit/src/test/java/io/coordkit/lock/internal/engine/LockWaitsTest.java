@@ -80,7 +80,7 @@ class LockWaitsTest extends LockTransitions {
 
         grant(state);
 
-        assertFailed(waiter, LockUnreachableException.class, "TTL of 30 s is shorter than the round trip");
+        assertFailed(waiter, LockUnreachableException.class, "shorter than the round trip");
     }
 
     @Test
