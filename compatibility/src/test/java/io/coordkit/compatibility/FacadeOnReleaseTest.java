@@ -19,7 +19,7 @@ class FacadeOnReleaseTest {
     void theSeventhRelease_losesUpdatesUnderALock_andHalfOfATransferInASwitchover() {
         Setup released = Setup.named("release").withClassPath(Released.classPath(Released.SEVENTH));
 
-        Round round = Round.run(Stack.MYSQL_REDIS, 1, released, List.of(Fault.READ_ONLY_SWITCHOVER));
+        Round round = Round.run(Stack.MARIADB_REDIS, 1, released, List.of(Fault.READ_ONLY_SWITCHOVER));
 
         assertThat(round.findingsWithoutFaults())
                 .extracting(Finding::text)

@@ -11,7 +11,9 @@ public enum Stack {
     MYSQL_REDIS("MySQL with Redis", "redis"),
     MYSQL_REDLOCK("MySQL with Redlock", "redlock"),
     MYSQL_ETCD("MySQL with etcd", "etcd"),
-    POSTGRESQL_REDIS("PostgreSQL with Redis", "redis");
+    POSTGRESQL_REDIS("PostgreSQL with Redis", "redis"),
+    /** For the tests of the contract itself, which must need no Docker. */
+    MARIADB_REDIS("MariaDB with Redis", "redis");
 
     final String title;
     final String lockScheme;
@@ -26,6 +28,7 @@ public enum Stack {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
+    /** MariaDB counts too. */
     boolean isMySql() {
         return this != POSTGRESQL_REDIS;
     }
@@ -33,7 +36,7 @@ public enum Stack {
     /** As in the quick starts, Redis has no persistence. So a restart loses its locks. */
     List<? extends TestServer> startLockServers() {
         return switch (this) {
-            case MYSQL_REDIS, POSTGRESQL_REDIS -> List.of(RedisServer.start());
+            case MYSQL_REDIS, POSTGRESQL_REDIS, MARIADB_REDIS -> List.of(RedisServer.start());
             case MYSQL_REDLOCK -> RedisServer.startSeveral(3);
             case MYSQL_ETCD -> List.of(EtcdServer.start());
         };

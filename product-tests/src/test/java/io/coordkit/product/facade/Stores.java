@@ -23,6 +23,7 @@ final class Stores implements AutoCloseable {
 
     Stores(Stack stack, boolean northFailsOver) {
         this.stack = stack;
+        isMariaDb = stack == Stack.MARIADB_REDIS;
         try {
             switching = startDatabase(false);
             closers.add(switching::close);
@@ -43,12 +44,14 @@ final class Stores implements AutoCloseable {
         if (!stack.isMySql()) {
             return SqlEndpoint.postgreSqlSynchronous();
         }
-        try {
-            return isSemiSync ? SqlEndpoint.mySqlSemiSync() : SqlEndpoint.mySql();
-        } catch (MissingServer noMySql) {
-            isMariaDb = true;
-            return isSemiSync ? SqlEndpoint.mariaDbSemiSync() : SqlEndpoint.mariaDb();
+        if (!isMariaDb) {
+            try {
+                return isSemiSync ? SqlEndpoint.mySqlSemiSync() : SqlEndpoint.mySql();
+            } catch (MissingServer noMySql) { // on CI, a missing server throws another exception, and fails the test
+                isMariaDb = true;
+            }
         }
+        return isSemiSync ? SqlEndpoint.mariaDbSemiSync() : SqlEndpoint.mariaDb();
     }
 
     String nameOf(SqlEndpoint database) {
@@ -58,7 +61,7 @@ final class Stores implements AutoCloseable {
     String describe() {
         String database = isMariaDb ? "MariaDB" : stack.isMySql() ? "MySQL" : "PostgreSQL";
         String lockStore = stack == Stack.MYSQL_ETCD ? "etcd" : "Redis";
-        return (isMariaDb ? "**MariaDB stood in for MySQL,** which needs Docker. " : "")
+        return (isMariaDb && stack != Stack.MARIADB_REDIS ? "**MariaDB stood in for MySQL,** which needs Docker. " : "")
                 + "Servers: " + database + " " + north.first().version() + " and " + lockStore + " "
                 + locks.get(0).version() + ".";
     }
