@@ -24,7 +24,7 @@ public final class TwoPhaseSetting {
                     + " statement](transactions.md#lazy-begin), which saves a round trip for each database");
     public static final Setting<String> JDBC_URL = TABLE.text("databases.<name>.jdbc-url", "URI")
             .unset("required")
-            .range("`jdbc:postgresql:…`, `jdbc:mysql:…` (also for MariaDB), `jdbc:h2:…`")
+            .range("`jdbc:postgresql:…`, `jdbc:mysql:…` (also for MariaDB), `jdbc:mariadb:…`, `jdbc:h2:…`")
             .help("A database that transactions write to");
     public static final Setting<String> SCHEMA = TABLE.text("databases.<name>.schema")
             .unset("`coordkit.two-phase.schema`")

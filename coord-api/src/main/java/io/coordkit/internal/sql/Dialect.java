@@ -318,6 +318,9 @@ public interface Dialect {
     /** The schemas in which this connection looks for a table, in order. It creates tables in the first one. */
     List<String> searchPath(Statements sql) throws SQLException;
 
+    /** What the user must do if {@link #searchPath} is empty, in a sentence. */
+    String noSchemaRemedy();
+
     /** Whether the application has tables outside of this connection's first schema, as with a schema for each tenant. */
     boolean hasOtherSchemas(Statements sql) throws SQLException;
 

@@ -400,6 +400,11 @@ enum H2Dialect implements Dialect {
         return sql.list(row -> row.getString(1), "SELECT CURRENT_SCHEMA");
     }
 
+    @Override
+    public String noSchemaRemedy() {
+        return "Create the schema, and name it in the setting schema, or in the URL";
+    }
+
     /** A query of the information schema would take many times as long, because it lists the columns of all tables. */
     @Override
     public Map<String, String> columns(Statements sql, QualifiedTable table) throws SQLException {

@@ -95,6 +95,9 @@ enum MySqlDialect implements Dialect {
 
     @Override
     public Optional<String> xaDataSource(String jdbcUrl) {
+        if (jdbcUrl.startsWith("jdbc:mariadb:")) {
+            return Optional.of("org.mariadb.jdbc.MariaDbDataSource");
+        }
         return jdbcUrl.startsWith("jdbc:mysql:")
                 ? Optional.of("com.mysql.cj.jdbc.MysqlXADataSource")
                 : Optional.empty();
@@ -619,6 +622,11 @@ enum MySqlDialect implements Dialect {
     public List<String> searchPath(Statements sql) throws SQLException {
         return sql.list(
                 row -> row.getString(1), "SELECT CAST(DATABASE() AS CHAR(64)) FROM DUAL WHERE DATABASE() IS NOT NULL");
+    }
+
+    @Override
+    public String noSchemaRemedy() {
+        return "Add the database to the URL, as in jdbc:mysql://localhost/shop, or name it in the setting schema";
     }
 
     @Override

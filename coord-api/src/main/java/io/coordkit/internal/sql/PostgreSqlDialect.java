@@ -572,6 +572,11 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
+    public String noSchemaRemedy() {
+        return "Create the schema, and name it in the setting schema, in the URL, or in the account's search_path";
+    }
+
+    @Override
     public Map<String, String> columns(Statements sql, QualifiedTable table) throws SQLException {
         return ColumnType.byName(sql.list(
                 row -> Map.entry(row.getString(1), row.getString(2)),

@@ -54,8 +54,8 @@ public final class TableCatalog {
     /** As {@link #of} without a setting, for a connection with this search path. */
     public static TableCatalog onPath(Dialect dialect, List<String> schemas) {
         if (schemas.isEmpty()) {
-            throw new ConfigurationException("The connection has no schema for Coordkit's tables. Create the schema,"
-                    + " and name it in the setting schema, in the URL, or in the account's search_path");
+            throw new ConfigurationException(
+                    "The connection has no schema for Coordkit's tables. " + dialect.noSchemaRemedy());
         }
         return new TableCatalog(dialect, schemas, false, IfMissing.CREATE);
     }

@@ -159,8 +159,8 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
                 .flatMap(dialect -> dialect.xaDataSource(url).stream())
                 .findFirst()
                 .orElseThrow(() -> new ConfigurationException(PREFIX + ".databases." + name
-                        + ".jdbc-url must begin with jdbc:postgresql:, jdbc:mysql: (for MySQL and MariaDB) or jdbc:h2:,"
-                        + " was '" + JdbcUrl.place(url) + "'"));
+                        + ".jdbc-url must begin with jdbc:postgresql:, jdbc:mysql: (for MySQL and MariaDB),"
+                        + " jdbc:mariadb: or jdbc:h2:, was '" + JdbcUrl.place(url) + "'"));
         try {
             Object source = Class.forName(type).getConstructor().newInstance();
             set(source, "setUrl", url);
