@@ -13,6 +13,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * first, and one timer is enough. A timer for each call would wake the timer's thread at each call. Thread-safe.
  */
 public final class CallTimeouts {
+    /** The timer looks at least this often, so that its thread ends soon after the last answer, and not at the limit. */
+    private static final long MAX_PAUSE_NANOS = Duration.ofSeconds(1).toNanos();
+
     private final Duration limit;
     private final Queue<Call> calls = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
@@ -39,7 +42,7 @@ public final class CallTimeouts {
 
     private void startTimer(long nanos) {
         if (scheduled.compareAndSet(false, true)) {
-            SharedTimer.after(Duration.ofNanos(nanos), this::endCalls);
+            SharedTimer.after(Duration.ofNanos(Math.min(nanos, MAX_PAUSE_NANOS)), this::endCalls);
         }
     }
 

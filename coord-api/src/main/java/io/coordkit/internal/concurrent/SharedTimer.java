@@ -24,6 +24,11 @@ public final class SharedTimer {
         var unused = TASKS.after(delay, task);
     }
 
+    /** As {@link #after}, for a task that a close cancels. Otherwise the thread would stay for the whole delay. */
+    public static Future<?> cancellable(Duration delay, Runnable task) {
+        return TASKS.after(delay, task);
+    }
+
     /** Fails the future with a {@link TimeoutException} if it is incomplete after the timeout. Returns the same future. */
     public static <T extends @Nullable Object> CompletableFuture<T> failAfter(
             Duration timeout, CompletableFuture<T> future) {

@@ -58,6 +58,16 @@ class SharedTimerTest {
     }
 
     @Test
+    void thread_endsAfterTheLastAnswerOfAStore_andDoesNotWaitForItsTimeout() throws Exception {
+        CompletableFuture<String> call = new CallTimeouts(NEVER).limit(new CompletableFuture<>());
+        Thread timer = onTimer(Thread::currentThread);
+
+        call.complete("answer");
+
+        awaitEnd(timer);
+    }
+
+    @Test
     void thread_hasNothingOfTheCallerThatStartsIt() throws Exception {
         awaitEnd(onTimer(Thread::currentThread));
         InheritableThreadLocal<String> tenant = new InheritableThreadLocal<>();

@@ -9,6 +9,7 @@ import io.etcd.jetcd.watch.WatchResponse;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +27,7 @@ final class EtcdInbox {
     private final Duration idleTime;
     private final Map<ByteSequence, Consumer<EtcdBaton>> waiters = new ConcurrentHashMap<>();
     private @Nullable Receiver receiver;
+    private @Nullable Future<?> idleCheck;
     private boolean isUsed;
 
     /** @param idleTime the watch ends at most twice this time after the last wait */
@@ -58,7 +60,7 @@ final class EtcdInbox {
         }
         if (isUsed || !waiters.isEmpty()) {
             isUsed = false;
-            SharedTimer.after(idleTime, () -> closeWhenIdle(checked));
+            idleCheck = SharedTimer.cancellable(idleTime, () -> closeWhenIdle(checked));
         } else {
             close();
         }
@@ -66,6 +68,9 @@ final class EtcdInbox {
 
     /** Ends the watch. A later waiter starts a new one. */
     synchronized void close() {
+        if (idleCheck != null) {
+            idleCheck.cancel(false);
+        }
         if (receiver != null && receiver.watcher != null) {
             receiver.watcher.close();
         }
