@@ -42,6 +42,7 @@ public final class RangeAllocators {
                     client.get(),
                     "id store",
                     RangeAllocatorProvider.class,
+                    RangeAllocatorProvider::schemes,
                     provider -> provider.using(client.get(), settings),
                     MODULES);
         }

@@ -46,6 +46,7 @@ public final class WorkerLeases {
                     client.get(),
                     "worker store",
                     WorkerLeaseProvider.class,
+                    WorkerLeaseProvider::schemes,
                     provider -> provider.using(client.get(), settings),
                     MODULES);
         }

@@ -74,6 +74,7 @@ public final class Locks {
                         client.get(),
                         "lock store",
                         LockBackendProvider.class,
+                        LockBackendProvider::schemes,
                         provider -> provider.using(client.get(), settings),
                         MODULES)
                 : byUri(uri, settings);

@@ -6,6 +6,7 @@ import io.coordkit.lock.internal.engine.LeaseRestart;
 import io.coordkit.lock.internal.engine.LockArguments;
 import io.coordkit.lock.internal.engine.LockFutures;
 import io.coordkit.lock.internal.engine.MultiRequest;
+import io.coordkit.lock.internal.engine.ReentryAdvice;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.LinkedHashMap;
@@ -101,7 +102,12 @@ public final class MultiLock {
         return tryAcquire(wait)
                 .orElseThrow(() -> new LockTimeoutException(
                         String.join(", ", names()),
-                        "these locks could not all be acquired within " + LogText.duration(wait),
+                        "these locks could not all be acquired within " + LogText.duration(wait)
+                                + mutexes.stream()
+                                        .map(ReentryAdvice::of)
+                                        .filter(advice -> !advice.isEmpty())
+                                        .findFirst()
+                                        .orElse(""),
                         null));
     }
 

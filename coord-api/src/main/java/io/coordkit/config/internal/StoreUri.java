@@ -60,22 +60,39 @@ public record StoreUri<P>(P provider, String text) {
      * @throws ConfigurationException if no module on the class path knows the type of the client object
      */
     public static <P, T> T using(
-            Object client, String what, Class<P> type, Function<P, Optional<T>> open, String modules) {
+            Object client,
+            String what,
+            Class<P> type,
+            Function<P, Set<String>> schemes,
+            Function<P, Optional<T>> open,
+            String modules) {
+        Set<String> known = new TreeSet<>();
         for (P provider : ServiceLoader.load(type)) {
             Optional<T> opened = VersionConflict.explaining(() -> open.apply(provider));
             if (opened.isPresent()) {
                 return opened.get();
             }
+            known.addAll(schemes.apply(provider));
+        }
+        String advice;
+        if (client instanceof DataSource && !known.isEmpty()) {
+            // The database is the default store of Coordkit.on, so the user has probably forgotten the URI.
+            advice = "The modules on the class path need a URI: set one with a scheme of " + known
+                    + moduleFor("jdbc", modules)
+                            .map(module -> ". To use the database instead, " + ModuleVersions.add(module))
+                            .orElse("");
+        } else {
+            advice = "Add one of the modules " + modules
+                    + fitting(
+                            client instanceof DataSource
+                                    ? "jdbc"
+                                    : client.getClass().getName(),
+                            modules);
         }
         throw ServiceFiles.notFound(
                 type,
                 "The " + what + " refers to a " + client.getClass().getName()
-                        + ", which no module on the class path can use. Add one of the modules " + modules
-                        + fitting(
-                                client instanceof DataSource
-                                        ? "jdbc"
-                                        : client.getClass().getName(),
-                                modules));
+                        + ", which no module on the class path can use. " + advice);
     }
 
     /**
@@ -121,12 +138,16 @@ public record StoreUri<P>(P provider, String text) {
 
     /** Returns a sentence with the coordinates of the module for a scheme or a class of client; empty if none fits. */
     private static String fitting(String schemeOrClass, String modules) {
+        return moduleFor(schemeOrClass, modules)
+                .map(module -> ". Here you need " + ModuleVersions.coordinates(module))
+                .orElse("");
+    }
+
+    private static Optional<String> moduleFor(String schemeOrClass, String modules) {
         String wanted = schemeOrClass.toLowerCase(Locale.ROOT);
         return STORES.entrySet().stream()
                 .filter(store -> wanted.contains(store.getKey()))
                 .flatMap(store -> Stream.of(modules.split("[, ]+")).filter(module -> module.endsWith(store.getValue())))
-                .findFirst()
-                .map(module -> ". Here you need " + ModuleVersions.coordinates(module))
-                .orElse("");
+                .findFirst();
     }
 }

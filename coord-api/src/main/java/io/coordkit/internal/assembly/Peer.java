@@ -151,7 +151,8 @@ public record Peer(String name, String url, @Nullable Object client, Settings se
         String modules = "txn-grpc, txn-http" + (providers == DestinationProvider.class ? ", coord-kafka" : "");
         Object given = client;
         if (given != null) {
-            return StoreUri.using(given, what, providers, provider -> byClient.apply(provider, given), modules);
+            return StoreUri.using(
+                    given, what, providers, schemes, provider -> byClient.apply(provider, given), modules);
         }
         try {
             String text = new URI(url.strip()).toString();

@@ -86,7 +86,9 @@ final class ClientMutex implements Mutex, AsyncAttempt {
         LockEntry lock = client.enqueue(id, waiter);
         try {
             limit.enforce(lock);
-            return waiter.result().get();
+            Optional<Hold> hold = waiter.result().get();
+            hold.ifPresent(waiter.driver()::receivedByThisThread);
+            return hold;
         } catch (InterruptedException e) {
             LockDriver.update(waiter, state -> state.withdraw(waiter, "interrupted"));
             throw e;
@@ -126,7 +128,7 @@ final class ClientMutex implements Mutex, AsyncAttempt {
 
     @Override
     public Hold acquire(Duration wait) throws InterruptedException {
-        return tryAcquire(wait).orElseThrow(() -> busy(wait));
+        return tryAcquire(wait).orElseThrow(() -> busy(wait, ReentryAdvice.of(this)));
     }
 
     @Override
@@ -202,6 +204,10 @@ final class ClientMutex implements Mutex, AsyncAttempt {
         return new JdkLock(this, id, client.threadLocks);
     }
 
+    boolean isHeldByThisThread() {
+        return client.isHeldByThisThread(id);
+    }
+
     boolean isLockedInStore() {
         client.requireOpen();
         return LockInspection.isLocked(client.backend, id);
@@ -216,14 +222,14 @@ final class ClientMutex implements Mutex, AsyncAttempt {
         if (failure != null) {
             promise.completeExceptionally(failure);
         } else if (hold.isEmpty()) {
-            promise.completeExceptionally(busy(wait));
+            promise.completeExceptionally(busy(wait, ""));
         } else if (!promise.complete(hold.get())) {
             waiter.giveBack();
         }
     }
 
-    private LockTimeoutException busy(Duration wait) {
-        return new LockTimeoutException(name, "stayed busy for " + LogText.duration(wait), null);
+    private LockTimeoutException busy(Duration wait, String advice) {
+        return new LockTimeoutException(name, "stayed busy for " + LogText.duration(wait) + advice, null);
     }
 
     /** Returns the same failure with the stack trace of the calling thread, so that the log shows which call failed. */

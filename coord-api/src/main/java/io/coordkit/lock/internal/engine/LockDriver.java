@@ -2,6 +2,7 @@ package io.coordkit.lock.internal.engine;
 
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Runbook;
+import io.coordkit.lock.Hold;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.observe.CoordEvent;
@@ -48,6 +49,11 @@ final class LockDriver implements LockEffects {
     /** Whether a call of the request that has ended last had failed. */
     private volatile boolean hasFailed;
 
+    private volatile @Nullable Received received;
+
+    /** The last hold that a blocking call has returned, and the thread of that call. Only messages use it. */
+    private record Received(Hold hold, Thread thread) {}
+
     LockDriver(LockId id, LockEngine client, LockEntry entry) {
         this.id = id;
         this.client = client;
@@ -81,6 +87,18 @@ final class LockDriver implements LockEffects {
 
     LockTiming timing() {
         return timing;
+    }
+
+    void receivedByThisThread(Hold hold) {
+        received = new Received(hold, Thread.currentThread());
+    }
+
+    /** Returns whether the current thread has acquired the lock, and that hold is still open. */
+    boolean isHeldByThisThread() {
+        Received last = received;
+        return last != null
+                && last.thread().equals(Thread.currentThread())
+                && last.hold().isHeld();
     }
 
     /** Returns whether the process has begun to exit. */

@@ -113,6 +113,12 @@ public final class LockEngine {
         return lock.entry();
     }
 
+    /** See {@link LockDriver#isHeldByThisThread}. */
+    boolean isHeldByThisThread(LockId id) {
+        LockEntry entry = entries.get(id.lock());
+        return entry != null && entry.isHeldByThisThread();
+    }
+
     void requireOpen() {
         if (closed) {
             throw new IllegalStateException("Lock client is closed");

@@ -99,6 +99,15 @@ final class LockEntry {
         return admission.successorsOf(lock);
     }
 
+    /** See {@link LockDriver#isHeldByThisThread}. */
+    boolean isHeldByThisThread() {
+        List<LockDriver> admitted;
+        synchronized (this) {
+            admitted = List.copyOf(active);
+        }
+        return admitted.stream().anyMatch(LockDriver::isHeldByThisThread);
+    }
+
     /** Returns all drivers that are not retired. */
     synchronized List<LockDriver> drivers() {
         List<LockDriver> all = new ArrayList<>(active);
