@@ -23,6 +23,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /**
@@ -41,9 +42,15 @@ import javax.sql.DataSource;
  */
 public final class Coordkit implements AutoCloseable, OpenParts {
     private final Assembly parts;
+    private final Supplier<Optional<TransportProvider.Served>> served;
 
     Coordkit(Assembly parts) {
+        this(parts, parts::forOwnServer);
+    }
+
+    private Coordkit(Assembly parts, Supplier<Optional<TransportProvider.Served>> served) {
         this.parts = parts;
+        this.served = served;
     }
 
     /**
@@ -231,7 +238,7 @@ public final class Coordkit implements AutoCloseable, OpenParts {
 
     /** Internal: tells {@code GrpcServices} what this instance serves. Applications should not call this method. */
     public TransportProvider.Served forOwnServer() {
-        return parts.forOwnServer()
+        return served.get()
                 .orElseThrow(() -> new IllegalStateException(
                         "This Coordkit has no services for your server: open it with Coordkit.on(...).useOwnServer()"));
     }
@@ -251,6 +258,7 @@ public final class Coordkit implements AutoCloseable, OpenParts {
     public static final class Builder {
         private final Map<PartKey<?>, AutoCloseable> given = new LinkedHashMap<>();
         private final EnumSet<LockGuarantee> required = EnumSet.noneOf(LockGuarantee.class);
+        private Supplier<Optional<TransportProvider.Served>> served = Optional::empty;
 
         private Builder() {}
 
@@ -304,6 +312,11 @@ public final class Coordkit implements AutoCloseable, OpenParts {
             return this;
         }
 
+        /** {@code BuilderAccess} calls this method by its name. */
+        void serve(Supplier<TransportProvider.Served> endpoints) {
+            served = () -> Optional.of(endpoints.get());
+        }
+
         /**
          * Returns a {@link Coordkit} with these objects.
          *
@@ -319,7 +332,7 @@ public final class Coordkit implements AutoCloseable, OpenParts {
             }
 
             given.values().removeIf(Objects::isNull);
-            return new Coordkit(new Assembly(new ServiceDescription(null), given));
+            return new Coordkit(new Assembly(new ServiceDescription(null), given), served);
         }
     }
 }

@@ -2,6 +2,7 @@ package io.coordkit.spring;
 
 import io.coordkit.Coordkit;
 import io.coordkit.id.IdGenerator;
+import io.coordkit.internal.assembly.BuilderAccess;
 import io.coordkit.internal.assembly.PartKey;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.lock.LockClient;
@@ -31,12 +32,14 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 import org.springframework.context.annotation.ImportRuntimeHints;
 import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.ConfigurableEnvironment;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -141,7 +144,7 @@ public class CoordkitAutoConfiguration {
         return new SwitchedOffLocks();
     }
 
-    /** All components in one object, for {@link Coordkit#awaitIdle} in tests. It opens and closes nothing. */
+    /** All components in one object, for {@code GrpcServices} and {@link Coordkit#awaitIdle}. It opens and closes nothing. */
     @Bean(ALL_PARTS)
     @Lazy
     @ConditionalOnCoordkit
@@ -156,6 +159,7 @@ public class CoordkitAutoConfiguration {
         beans.getBeanProvider(TwoPhase.class).ifUnique(kit::twoPhase);
         beans.getBeanProvider(Sagas.class).ifUnique(kit::sagas);
         beans.getBeanProvider(Outbox.class).ifUnique(kit::outbox);
+        BuilderAccess.serve(kit, new ServedBeans(beans, Binder.get(beans.getBean(Environment.class)))::all);
         return kit.build();
     }
 }

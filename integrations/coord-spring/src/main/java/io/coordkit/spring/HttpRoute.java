@@ -2,21 +2,11 @@ package io.coordkit.spring;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.internal.SpringSetting;
-import io.coordkit.internal.assembly.PartKey;
-import io.coordkit.internal.assembly.PartSettings;
-import io.coordkit.internal.assembly.ServiceDescription;
 import io.coordkit.internal.logging.LogText;
-import io.coordkit.outbox.Destination;
-import io.coordkit.saga.spi.SagaEndpoint;
-import io.coordkit.spring.internal.MockedBeans;
-import io.coordkit.spring.internal.participant.ServedParticipants;
-import io.coordkit.txn.TxnService;
 import io.coordkit.txn.http.HttpAccess;
 import io.coordkit.txn.http.TxnHandler;
 import io.coordkit.txn.http.TxnServlet;
-import io.coordkit.txn.internal.NamedLogs;
-import io.coordkit.txn.spi.BranchEndpoint;
-import io.coordkit.txn.spi.InquiryEndpoint;
+import io.coordkit.txn.internal.TransportProvider.Served;
 import jakarta.servlet.DispatcherType;
 import jakarta.servlet.Filter;
 import jakarta.servlet.ServletException;
@@ -24,9 +14,6 @@ import jakarta.servlet.ServletRequest;
 import jakarta.servlet.ServletResponse;
 import jakarta.servlet.http.HttpServletResponse;
 import java.io.IOException;
-import java.util.List;
-import java.util.Map;
-import java.util.TreeMap;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -108,33 +95,20 @@ final class HttpRoute extends FilterRegistrationBean<Filter> implements SmartIni
 
     @Override
     public void afterSingletonsInstantiated() {
-        ServedParticipants served =
-                beans.getBeanProvider(ServedParticipants.class).getIfAvailable();
-        Map<String, BranchEndpoint> participants = served == null ? Map.of() : served.byName();
-        Map<String, InquiryEndpoint> homes = new TreeMap<>();
-        PartSettings settings =
-                new PartSettings(ServiceDescription.of(SettingSource.read(beans.getBean(Environment.class))));
-        for (PartKey<? extends TxnService> part : List.of(PartKey.TCC, PartKey.TWO_PHASE)) {
-            beans.getBeanProvider(part.type())
-                    .ifUnique(coordinator -> homes.merge(
-                            settings.home(part.name()), MockedBeans.inquiries(coordinator), NamedLogs::either));
-        }
-        ServedBeans more = new ServedBeans(beans, properties);
-        Map<String, SagaEndpoint> ofSagas = more.sagaParticipants();
-        Map<String, Destination> destinations = more.destinations();
-        servlet = new TxnServlet(TxnHandler.of(participants, homes, access)
-                .withSagaParticipants(ofSagas)
-                .withDestinations(destinations));
+        Served served = new ServedBeans(beans, properties).all();
+        servlet = new TxnServlet(TxnHandler.of(served.participants(), served.logs(), access)
+                .withSagaParticipants(served.sagaParticipants())
+                .withDestinations(served.destinations()));
         log.info(
                 "Serving the participants {} and the transaction logs {} at {}",
-                participants.keySet(),
-                homes.keySet(),
+                served.participants().keySet(),
+                served.logs().keySet(),
                 getUrlPatterns());
-        if (!ofSagas.isEmpty() || !destinations.isEmpty()) {
+        if (!served.sagaParticipants().isEmpty() || !served.destinations().isEmpty()) {
             log.info(
                     "Also serving the participants of sagas {} and the destinations {}",
-                    ofSagas.keySet(),
-                    destinations.keySet());
+                    served.sagaParticipants().keySet(),
+                    served.destinations().keySet());
         }
     }
 

@@ -2,6 +2,9 @@ package io.coordkit.spring;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.internal.SpringSetting;
+import io.coordkit.internal.assembly.PartKey;
+import io.coordkit.internal.assembly.PartSettings;
+import io.coordkit.internal.assembly.ServiceDescription;
 import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.outbox.Destination;
@@ -9,21 +12,41 @@ import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.spring.internal.ApplicationWork;
 import io.coordkit.spring.internal.CallTraces;
 import io.coordkit.spring.internal.HookBean;
+import io.coordkit.spring.internal.MockedBeans;
+import io.coordkit.spring.internal.participant.ServedParticipants;
+import io.coordkit.txn.TxnService;
+import io.coordkit.txn.internal.NamedLogs;
+import io.coordkit.txn.internal.TransportProvider.Served;
 import io.coordkit.txn.saga.GuardedSagaParticipant;
+import io.coordkit.txn.spi.InquiryEndpoint;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.boot.context.properties.bind.Bindable;
 import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
 import org.springframework.util.ClassUtils;
 
-/** Finds the participants of sagas, and the destinations of messages, that {@link HttpRoute} serves. */
+/** Finds what the application offers to other services, through {@link HttpRoute} or {@code GrpcServices}. */
 record ServedBeans(BeanFactory beans, Binder properties) {
     private static final String DESTINATIONS = SpringSetting.TABLE.key(SpringSetting.HTTP_DESTINATIONS);
 
+    Served all() {
+        ServedParticipants own = beans.getBeanProvider(ServedParticipants.class).getIfAvailable();
+        Map<String, InquiryEndpoint> logs = new TreeMap<>();
+        PartSettings settings =
+                new PartSettings(ServiceDescription.of(SettingSource.read(beans.getBean(Environment.class))));
+        for (PartKey<? extends TxnService> part : List.of(PartKey.TCC, PartKey.TWO_PHASE)) {
+            beans.getBeanProvider(part.type())
+                    .ifUnique(coordinator -> logs.merge(
+                            settings.home(part.name()), MockedBeans.inquiries(coordinator), NamedLogs::either));
+        }
+        return new Served(own == null ? Map.of() : own.byName(), sagaParticipants(), destinations(), logs);
+    }
+
     /** Returns the beans of type {@link GuardedSagaParticipant}, by the names of their participants. */
-    Map<String, SagaEndpoint> sagaParticipants() {
+    private Map<String, SagaEndpoint> sagaParticipants() {
         return ClassUtils.isPresent("io.coordkit.txn.saga.GuardedSagaParticipant", ServedBeans.class.getClassLoader())
                 ? Guarded.of(beans)
                 : Map.of();

@@ -27,7 +27,8 @@ public final class GrpcServices {
      * only the last service of each kind, so give each kit its own server.
      *
      * @param access tells which clients may call these services. It does not apply to the server's other services
-     * @throws IllegalStateException unless the kit was opened with {@link io.coordkit.CoordkitSetup#useOwnServer}
+     * @throws IllegalStateException unless the kit was opened with {@link io.coordkit.CoordkitSetup#useOwnServer}, or is
+     *     the bean of the Spring Boot starter
      */
     public static List<BindableService> of(Coordkit kit, Access access) {
         TransportProvider.Served served = kit.forOwnServer();
