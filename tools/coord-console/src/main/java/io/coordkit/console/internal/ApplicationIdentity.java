@@ -17,7 +17,7 @@ public record ApplicationIdentity(String application, String server, Supplier<Li
     /**
      * For a console inside the application.
      *
-     * @param name if it is empty, the main class or the jar names the application
+     * @param name if it is empty, the jar of {@code java -jar} names the application
      */
     public static ApplicationIdentity ofRunning(String name, Supplier<List<StoreUse>> stores) {
         String command = System.getProperty("sun.java.command", "");
@@ -34,9 +34,9 @@ public record ApplicationIdentity(String application, String server, Supplier<Li
         return "Served by " + server + " on " + name[0] + ", process " + name[1];
     }
 
-    /** Leaves out the arguments, which may contain secrets. With {@code java -jar}, the jar is the whole class path. */
+    /** With {@code java -jar}, the jar is the whole class path. A main class is no name: it is often Maven's launcher. */
     static String program(String command, String classPath) {
         boolean isJar = classPath.endsWith(".jar") && command.startsWith(classPath);
-        return (isJar ? classPath : command.split(" ", 2)[0]).replaceFirst("(?s).*[/\\\\]", "");
+        return isJar ? classPath.replaceFirst("(?s).*[/\\\\]", "") : "";
     }
 }

@@ -8,14 +8,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ApplicationIdentityTest {
     @ParameterizedTest
     @CsvSource({
-        "com.shop.Main --password=a/b, lib/a.jar:lib/b.jar, com.shop.Main",
-        "com.shop.Main /run/secret, shop.jar, com.shop.Main",
+        "com.shop.Main --password=a/b, lib/a.jar:lib/b.jar, ''",
+        "com.shop.Main /run/secret, shop.jar, ''",
         "/opt/my shop/shop.jar --password=a/b, /opt/my shop/shop.jar, shop.jar",
         "C:\\shop\\shop.jar secret, C:\\shop\\shop.jar, shop.jar",
-        "shop/com.shop.Main secret, '', com.shop.Main",
+        "shop/com.shop.Main secret, '', ''",
         "'', '', ''"
     })
-    void program_isNamedWithoutItsArguments(String command, String classPath, String name) {
+    void program_isNamedOnlyByItsJar(String command, String classPath, String name) {
         assertThat(ApplicationIdentity.program(command, classPath)).isEqualTo(name);
     }
 }

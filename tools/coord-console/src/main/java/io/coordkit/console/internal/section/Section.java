@@ -44,6 +44,11 @@ public interface Section {
         return List.of();
     }
 
+    /** Whether some work is unusually slow, although it needs no operator yet. */
+    default boolean isDelayed() {
+        return false;
+    }
+
     /** Returns everything about one row; empty if there is no such row. */
     Optional<ItemDetail> show(String key) throws InterruptedException;
 

@@ -135,6 +135,13 @@ public final class TransactionSection implements Section, StoredValues {
     }
 
     @Override
+    public boolean isDelayed() {
+        return !list(new SectionQuery(Map.of("state", "unfinished", "older-than", "PT5S"), "", 1))
+                .rows()
+                .isEmpty();
+    }
+
+    @Override
     public Optional<ItemDetail> show(String gid) {
         List<TxnLogs.Found> found = logs.find(TxnNames.gid(gid));
         if (found.isEmpty()) {

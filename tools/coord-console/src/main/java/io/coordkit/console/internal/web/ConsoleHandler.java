@@ -117,7 +117,8 @@ public final class ConsoleHandler {
         return calls.call(() -> {
             AttentionSummary attention = calls.section().attention();
             boolean areFew = attention.count() > 0 && attention.count() <= SectionQuery.MOST_ROWS;
-            return JsonViews.attention(attention, areFew ? calls.section().gidsNeedingAttention() : List.of());
+            List<String> gids = areFew ? calls.section().gidsNeedingAttention() : List.of();
+            return JsonViews.attention(attention, gids, calls.section().isDelayed());
         });
     }
 

@@ -68,8 +68,10 @@ final class JsonViews {
         return Map.of("part", store.part(), "address", text(store.address()), "data", text(store.data()));
     }
 
-    static Map<String, Object> attention(AttentionSummary attention, List<String> gids) {
+    static Map<String, Object> attention(AttentionSummary attention, List<String> gids, boolean isDelayed) {
         return Map.of(
+                "delayed",
+                isDelayed,
                 "gids",
                 gids,
                 "count",

@@ -47,7 +47,7 @@ class ConsolePageTest extends InBrowser {
             shop.order("order-4715", "inventory");
             browser.open(console.uri().toString());
             browser.await("#states", "3 to resolve");
-            browser.await("#states [data-section=locks]", "fine");
+            browser.await("#states [data-section=locks]", "nothing to resolve");
 
             click("#attention a", "order-4712");
             browser.await("#detail", "Connection refused");

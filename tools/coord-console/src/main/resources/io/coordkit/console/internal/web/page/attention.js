@@ -105,8 +105,10 @@ function cause({section, group}) {
 }
 
 function stateOf(tab) {
-  const {state, badge} = summary(tab.sections);
-  const words = {good: 'fine', unknown: 'asking...', down: 'cannot be read', trouble: `${badge} to resolve`};
+  const {state: known, badge} = summary(tab.sections);
+  const state = known === 'good' && tab.sections.some(section => answers.get(section).delayed) ? 'delayed' : known;
+  const words = {good: 'nothing to resolve', delayed: 'some are unfinished', unknown: 'asking...', down: 'cannot be read',
+    trouble: `${badge} to resolve`};
   const errors = tab.sections.filter(section => answers.get(section)?.error).map(section =>
     quiet(tab.sections.length > 1 && `${section.title}: `, text(answers.get(section).error)));
   return element('li', {'data-state': state, 'data-section': tab.sections[0].name},
