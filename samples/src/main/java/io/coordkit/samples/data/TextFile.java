@@ -45,14 +45,12 @@ public final class TextFile {
         }
         byte[] bytes;
         try (InputStream in = Files.newInputStream(file)) {
+            requireSize(name, Files.size(file));
             bytes = in.readNBytes(MAX_BYTES + 1);
         } catch (IOException e) {
             throw new StartupException(name + " cannot be read: " + e, e);
         }
-        if (bytes.length > MAX_BYTES) {
-            throw new StartupException(String.format(
-                    Locale.ROOT, "%s is larger than %,d bytes; split it into several files", name, MAX_BYTES));
-        }
+        requireSize(name, bytes.length); // the file may have grown
         if (startsWith(bytes, 'P', 'K', 3, 4) || startsWith(bytes, 0xD0, 0xCF, 0x11, 0xE0)) {
             throw new StartupException(name + " is a spreadsheet workbook; save it as '" + form + "' instead");
         }
@@ -63,6 +61,13 @@ public final class TextFile {
         // Some systems store an accented letter as two characters. They are joined here.
         String composed = Normalizer.normalize(text, Normalizer.Form.NFC);
         return composed.indexOf(BYTE_ORDER_MARK) == 0 ? composed.substring(1) : composed;
+    }
+
+    private static void requireSize(String name, long bytes) {
+        if (bytes > MAX_BYTES) {
+            throw new StartupException(String.format(
+                    Locale.ROOT, "%s is larger than %,d bytes; split it into several files", name, MAX_BYTES));
+        }
     }
 
     private static String decode(byte[] bytes, Optional<Charset> encoding) {

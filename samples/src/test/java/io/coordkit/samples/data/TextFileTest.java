@@ -1,0 +1,30 @@
+package io.coordkit.samples.data;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
+
+import com.sun.management.ThreadMXBean;
+import java.io.IOException;
+import java.io.RandomAccessFile;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class TextFileTest {
+    @Test
+    void largeFile_isRejectedBeforeItFillsTheHeap(@TempDir Path folder) throws IOException {
+        Path orders = folder.resolve("orders.csv");
+        try (RandomAccessFile sparse = new RandomAccessFile(orders.toFile(), "rw")) {
+            sparse.setLength(98_000_000);
+        }
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        Throwable failure = catchThrowable(() -> TextFile.read(orders, "order", "CSV UTF-8", Optional.empty()));
+
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(TextFile.MAX_BYTES / 2);
+        assertThat(failure).hasMessageContaining("is larger than");
+    }
+}
