@@ -5,7 +5,7 @@ import io.coordkit.internal.OpenParts;
 import io.coordkit.internal.StoreUse;
 import io.coordkit.internal.assembly.Assembly;
 import io.coordkit.internal.assembly.PartKey;
-import io.coordkit.internal.assembly.ServiceDescription;
+import io.coordkit.internal.assembly.ServiceBuilder;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockGuarantee;
@@ -85,9 +85,8 @@ public final class Coordkit implements AutoCloseable, OpenParts {
      *     are taken
      */
     public static Coordkit open(CoordkitConfig config, CoordObserver observer) {
-        ServiceDescription service = config.addTo(new ServiceDescription(null));
-        service.observer = observer;
-        Assembly parts = new Assembly(service, Map.of());
+        ServiceBuilder service = config.addTo(new ServiceBuilder(null)).observer(observer);
+        Assembly parts = new Assembly(service.build(), Map.of());
         parts.start();
         return new Coordkit(parts);
     }
@@ -332,7 +331,7 @@ public final class Coordkit implements AutoCloseable, OpenParts {
             }
 
             given.values().removeIf(Objects::isNull);
-            return new Coordkit(new Assembly(new ServiceDescription(null), given), served);
+            return new Coordkit(new Assembly(new ServiceBuilder(null).build(), given), served);
         }
     }
 }

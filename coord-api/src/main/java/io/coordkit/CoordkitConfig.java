@@ -1,5 +1,6 @@
 package io.coordkit;
 
+import io.coordkit.internal.assembly.ServiceBuilder;
 import io.coordkit.internal.assembly.ServiceDescription;
 import java.util.Map;
 import java.util.Properties;
@@ -58,7 +59,7 @@ public final class CoordkitConfig {
         return new CoordkitConfig(values, Map.copyOf(objects));
     }
 
-    ServiceDescription addTo(ServiceDescription service) {
+    ServiceBuilder addTo(ServiceBuilder service) {
         return service.addSettings(values, clients);
     }
 }

@@ -2,6 +2,7 @@ package io.coordkit;
 
 import io.coordkit.internal.assembly.Assembly;
 import io.coordkit.internal.assembly.DeclaredLocks;
+import io.coordkit.internal.assembly.ServiceBuilder;
 import io.coordkit.internal.assembly.ServiceDescription;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.logging.LogText;
@@ -42,11 +43,11 @@ import org.jspecify.annotations.Nullable;
  * #kit}.
  */
 public final class CoordkitSetup {
-    private final ServiceDescription declared;
+    private final ServiceBuilder declared;
     private volatile @Nullable Coordkit kit;
 
     CoordkitSetup(DataSource database) {
-        declared = new ServiceDescription(Objects.requireNonNull(database, "database"));
+        declared = new ServiceBuilder(Objects.requireNonNull(database, "database"));
     }
 
     /**
@@ -63,7 +64,7 @@ public final class CoordkitSetup {
      * @param name 1 to 64 printable ASCII characters without spaces
      */
     public CoordkitSetup name(String name) {
-        unopened().name = TxnNames.home(name);
+        unopened().name(TxnNames.home(name));
         return this;
     }
 
@@ -121,7 +122,7 @@ public final class CoordkitSetup {
 
     /** Adds the definition of a saga. Also add its older versions, as long as sagas of these versions are open. */
     public CoordkitSetup saga(Saga<?> definition) {
-        unopened().sagas.add(Objects.requireNonNull(definition, "definition"));
+        unopened().addSaga(definition);
         return this;
     }
 
@@ -204,7 +205,7 @@ public final class CoordkitSetup {
      * reservation stays until you restart the participant with {@link #asks}.
      */
     public CoordkitSetup asksNobody() {
-        unopened().asksNobody = true;
+        unopened().askNobody();
         return this;
     }
 
@@ -244,7 +245,7 @@ public final class CoordkitSetup {
      * {@link #listen}. After {@link #open}, add {@code GrpcServices.of(kit, access)} to that server.
      */
     public CoordkitSetup useOwnServer() {
-        unopened().usesOwnServer = true;
+        unopened().useOwnServer();
         return this;
     }
 
@@ -278,16 +279,16 @@ public final class CoordkitSetup {
      * @throws ConfigurationException if the service has a hook already
      */
     public CoordkitSetup hook(StepHook hook) {
-        if (unopened().hook != null) {
+        if (unopened().hasHook()) {
             throw new ConfigurationException("hook(...) was called twice, but a kit has only one hook. Combine them");
         }
-        declared.hook = HookRunner.of(hook);
+        declared.hook(HookRunner.of(hook));
         return this;
     }
 
     /** Sets the observer that receives the events of all components. */
     public CoordkitSetup observer(CoordObserver observer) {
-        unopened().observer = Objects.requireNonNull(observer, "observer");
+        unopened().observer(Objects.requireNonNull(observer, "observer"));
         return this;
     }
 
@@ -300,7 +301,7 @@ public final class CoordkitSetup {
      * @throws BackendUnreachableException if a store does not answer
      */
     public Coordkit open() {
-        Assembly parts = new Assembly(unopened(), Map.of());
+        Assembly parts = new Assembly(unopened().build(), Map.of());
         Coordkit opening = new Coordkit(parts);
         kit = opening;
         try {
@@ -329,7 +330,7 @@ public final class CoordkitSetup {
         return opened;
     }
 
-    private ServiceDescription unopened() {
+    private ServiceBuilder unopened() {
         if (kit != null) {
             throw new IllegalStateException("This setup has opened its kit already. Begin again with Coordkit.on");
         }

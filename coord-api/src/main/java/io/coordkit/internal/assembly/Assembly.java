@@ -104,7 +104,7 @@ public final class Assembly {
     private void keepSpares() {
         DataSource pool = service.database;
         if (pool != null) {
-            PartContext context = new PartContext(service, "", PartContext.Purpose.RUN);
+            PartContext context = opener.settings().context();
             ServiceLoader.load(PoolReserve.class)
                     .findFirst()
                     .ifPresent(reserve -> releaseSpares = reserve.keep(pool, context));
@@ -198,7 +198,7 @@ public final class Assembly {
     }
 
     public List<StoreUse> stores() {
-        return service.stores.all();
+        return opener.settings().runtime().stores.all();
     }
 
     /** Empty unless the application's own server takes the calls of other services. */
@@ -221,7 +221,8 @@ public final class Assembly {
         }
         started.cancel(false);
         List<Object> working = new ArrayList<>(participants.all());
-        working.removeIf(each -> each instanceof BranchEndpoint own && service.endpoints.containsValue(own));
+        working.removeIf(each -> each instanceof BranchEndpoint own
+                && opener.settings().runtime().endpoints.containsValue(own));
         slots.keySet().stream().map(opened::get).filter(Objects::nonNull).forEach(working::add);
         working.add(server);
         deadline.close("callers", server::drain);

@@ -76,7 +76,7 @@ final class HostedParticipants {
             opened.push(() -> PartOpener.close(participant));
             participants.put(name, participant);
             if (declared.own.contains(name)) {
-                declared.endpoints.put(name, participant);
+                opener.settings().runtime().addEndpoint(name, participant);
             }
         });
     }

@@ -8,6 +8,7 @@ import io.coordkit.config.internal.SpellingSuggestion;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.IdViews;
 import io.coordkit.id.internal.RangeCounter;
+import io.coordkit.internal.Stores;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -40,12 +41,12 @@ final class MovedIds {
             return;
         }
         Map<String, Long> onDatabase =
-                nextInEachTable(tag, onDatabase(tag, settings), settings.service().missingIdTables);
+                nextInEachTable(tag, onDatabase(tag, settings), settings.runtime().missingIdTables);
         long before = highest(onDatabase);
         if (before <= 1) {
             return;
         }
-        long own = next(tag, new PartSettings(settings.service().onlySettings()).of("ids." + tag));
+        long own = next(tag, new PartSettings(settings.service().onlySettings().build()).of("ids." + tag));
         // In a SQL database, a new counter starts above those in the other tables.
         long start =
                 own > 0 ? own : highest(nextInEachTable(tag, settings.service().onlySettings(), new HashSet<>()));
@@ -65,8 +66,8 @@ final class MovedIds {
         log.warn("The IDs of '{}' may repeat. {}", tag, problem);
     }
 
-    private static ServiceDescription onDatabase(String tag, PartSettings settings) {
-        ServiceDescription copy = settings.service().onlySettings();
+    private static ServiceBuilder onDatabase(String tag, PartSettings settings) {
+        ServiceBuilder copy = settings.service().onlySettings();
         copy.values
                 .keySet()
                 .removeIf(key -> key.startsWith("ids." + tag + ".") && !key.matches(".*\\.(type|daily-digits|zone)"));
@@ -74,14 +75,16 @@ final class MovedIds {
     }
 
     /** @param missing the kinds of tables not to look for. Gets those that are not found */
-    private static Map<String, Long> nextInEachTable(String tag, ServiceDescription copy, Set<String> missing) {
+    private static Map<String, Long> nextInEachTable(String tag, ServiceBuilder copy, Set<String> missing) {
         Map<String, Long> next = new HashMap<>();
+        KitRuntime runtime = new KitRuntime(new Stores());
         for (String table : TABLES) {
             copy.values.put("ids." + tag + ".table", table);
             copy.values.put("ids." + tag + ".floor.table", table);
             try {
                 if (!missing.contains(table)) {
-                    next.put(table, next(tag, new PartSettings(copy).of("ids." + tag)));
+                    PartSettings settings = new PartSettings(copy.build(), runtime, PartContext.Purpose.RUN);
+                    next.put(table, next(tag, settings.of("ids." + tag)));
                 }
             } catch (ConfigurationException | IllegalArgumentException neverUsed) {
                 // The module or the table is missing, or the store allows no such table.

@@ -30,7 +30,7 @@ record OneStepProvider(BiFunction<Settings, CoordObserver, AutoCloseable> open) 
         if (peers.isEmpty()) {
             return settings;
         }
-        ServiceDescription texts = service.onlySettings();
+        ServiceBuilder texts = service.onlySettings();
 
         peers.forEach((name, peer) -> {
             String client = "participant-" + texts.clients.size(); // a participant's name may contain any character
@@ -39,6 +39,9 @@ record OneStepProvider(BiFunction<Settings, CoordObserver, AutoCloseable> open) 
         });
         Map<String, String> home =
                 settings.text("home").map(name -> Map.of("home", name)).orElse(Map.of());
-        return new PartSettings(texts).of(context.part()).withDefaults(home).withContext(context);
+        return new PartSettings(texts.build())
+                .of(context.part())
+                .withDefaults(home)
+                .withContext(context);
     }
 }

@@ -20,9 +20,8 @@ import javax.sql.DataSource;
  * <p>This is no record, because the javadoc of JDK 17 crashes on public methods that take an internal record.
  */
 public final class PartContext {
-    private final ServiceDescription service;
+    private final PartSettings whole;
     private final String part;
-    private final Purpose purpose;
 
     /** Why a part is opened. */
     public enum Purpose {
@@ -36,14 +35,17 @@ public final class PartContext {
         CHECK
     }
 
-    PartContext(ServiceDescription service, String part, Purpose purpose) {
-        this.service = service;
+    PartContext(PartSettings whole, String part) {
+        this.whole = whole;
         this.part = part;
-        this.purpose = purpose;
     }
 
     public ServiceDescription service() {
-        return service;
+        return whole.service();
+    }
+
+    KitRuntime runtime() {
+        return whole.runtime();
     }
 
     /** Such as {@code locks} or {@code ids.order.floor}; empty if the application opens the part by itself. */
@@ -53,7 +55,7 @@ public final class PartContext {
 
     /** For a part that the application opens by itself. */
     public static PartContext alone() {
-        return new PartContext(new ServiceDescription(null), "", Purpose.RUN);
+        return new PartSettings(new ServiceBuilder(null).build()).context();
     }
 
     /** Returns the same settings for an operator's tool. */
@@ -61,40 +63,40 @@ public final class PartContext {
         PartContext context = settings.context();
         return context.isReadOnly()
                 ? settings
-                : settings.withContext(new PartContext(context.service, context.part, Purpose.INSPECT));
+                : settings.withContext(new PartContext(context.whole.forPurpose(Purpose.INSPECT), context.part));
     }
 
     public boolean isReadOnly() {
-        return purpose != Purpose.RUN;
+        return whole.purpose() != Purpose.RUN;
     }
 
     public boolean isCheck() {
-        return purpose == Purpose.CHECK;
+        return whole.purpose() == Purpose.CHECK;
     }
 
     /** Empty for a service without a name. */
     public Optional<String> serviceName() {
-        return new PartSettings(service).serviceName();
+        return whole.serviceName();
     }
 
     /** An object that is the same for all parts of one kit or Spring application. They are all opened for one tenant. */
     public Object kit() {
-        return service.stores;
+        return runtime().stores;
     }
 
     /** Returns the only object of a type for all parts of one kit or Spring application. */
     public <T> T shared(Class<T> type, Supplier<T> create) {
-        return service.stores.shared(type, create);
+        return runtime().stores.shared(type, create);
     }
 
     /** Returns true only once for all parts of a kit, so that they do not all log the same advice. */
     public boolean isFirstToReport(String advice) {
-        return service.reported.add(advice);
+        return runtime().reported.add(advice);
     }
 
     /** The user's setting for pools whose size cannot be read; 0 if there is none. */
     public int poolSize() {
-        return CommonSetting.POOL_SIZE.find(new PartSettings(service).all()).orElse(0);
+        return CommonSetting.POOL_SIZE.find(whole.all()).orElse(0);
     }
 
     /**
@@ -105,25 +107,25 @@ public final class PartContext {
      */
     public List<String> searchPath(DataSource source, Statements sql) throws SQLException {
         List<String> path = sql.dialect().searchPath(sql);
-        if (source != service.database || path.isEmpty()) {
+        if (source != service().database || path.isEmpty()) {
             return path;
         }
         String url = String.valueOf(sql.connection().getMetaData().getURL());
-        return service.searchPaths.computeIfAbsent(url, first -> path);
+        return runtime().searchPaths.computeIfAbsent(url, first -> path);
     }
 
     public ApplicationFramework framework() {
-        return Objects.requireNonNullElseGet(service.framework, ApplicationFramework::onClassPath);
+        return Objects.requireNonNullElseGet(service().framework, ApplicationFramework::onClassPath);
     }
 
     /** Gives a part without a name this one. */
     public PartContext orNamed(String name) {
-        return part.isEmpty() ? new PartContext(service, name, purpose) : this;
+        return part.isEmpty() ? new PartContext(whole, name) : this;
     }
 
     /** Returns the context of a store inside this part, such as {@code databases.stock} of {@code two-phase}. */
     public PartContext below(String inner) {
-        return new PartContext(service, part + "." + inner, purpose);
+        return new PartContext(whole, part + "." + inner);
     }
 
     /**
@@ -133,19 +135,19 @@ public final class PartContext {
      */
     public void usesStore(String uri, Settings settings, String keyStart) {
         if (!uri.matches("(?is)\\s*(jdbc:|-\\s).*") && !(settings.client(uri).orElse(null) instanceof DataSource)) {
-            service.stores.add(StoreUse.ofKeys(part, service.stores.address(uri), settings, keyStart));
+            runtime().stores.add(StoreUse.ofKeys(part, runtime().stores.address(uri), settings, keyStart));
         }
     }
 
     /** Reports that this part uses the stores that another part has opened. */
     public void usesStoresOf(PartContext opener) {
-        service.stores.all().stream()
+        runtime().stores.all().stream()
                 .filter(use -> use.part().equals(opener.part))
-                .forEach(use -> service.stores.add(new StoreUse(part, use.address(), use.data())));
+                .forEach(use -> runtime().stores.add(new StoreUse(part, use.address(), use.data())));
     }
 
     /** Reports qualified names, separated by commas. They replace earlier ones in this database. */
     public void usesTables(String url, String tables) {
-        service.stores.add(StoreUse.ofTables(part, url, tables));
+        runtime().stores.add(StoreUse.ofTables(part, url, tables));
     }
 }

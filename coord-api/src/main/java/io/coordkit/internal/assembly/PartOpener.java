@@ -56,7 +56,7 @@ public record PartOpener(PartSettings settings) {
 
     /** Checks the settings as a start would, but writes nothing. */
     public static void check(ServiceDescription service) {
-        PartOpener opener = new PartOpener(new PartSettings(service, PartContext.Purpose.CHECK));
+        PartOpener opener = new PartOpener(new PartSettings(service).forPurpose(PartContext.Purpose.CHECK));
         opener.settings.refuseUnknownParts();
         opener.described()
                 .forEach(key -> PartProvider.closeAll(opener.prepare(key).opened()));
@@ -70,7 +70,7 @@ public record PartOpener(PartSettings settings) {
         ServiceDescription service = settings.service();
 
         boolean hasParticipants = !service.remotes(false).isEmpty()
-                || service.endpoints.values().stream().anyMatch(BranchEndpoint.class::isInstance);
+                || settings.runtime().endpoints.values().stream().anyMatch(BranchEndpoint.class::isInstance);
 
         Map<PartKey<?>, Boolean> declared = new LinkedHashMap<>();
         declared.put(PartKey.LOCKS, false);

@@ -24,7 +24,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Gives each part of a service its settings, with the defaults that follow from the rest of the description. */
-public record PartSettings(ServiceDescription service, PartContext.Purpose purpose) {
+public record PartSettings(ServiceDescription service, KitRuntime runtime, PartContext.Purpose purpose) {
     static final String DATABASE = "app:database";
 
     private static final String IDS = "ids.";
@@ -33,8 +33,18 @@ public record PartSettings(ServiceDescription service, PartContext.Purpose purpo
     private static final List<String> PARTS =
             List.of("locks", "ids", "tcc", "two-phase", "outbox", "sagas", "participants");
 
+    /** Starts a new {@link KitRuntime}. So open all components of a service through one such object. */
     public PartSettings(ServiceDescription service) {
-        this(service, PartContext.Purpose.RUN);
+        this(service, new KitRuntime(service.stores), PartContext.Purpose.RUN);
+    }
+
+    PartSettings forPurpose(PartContext.Purpose other) {
+        return new PartSettings(service, runtime, other);
+    }
+
+    /** Returns a context that belongs to no component yet. */
+    public PartContext context() {
+        return new PartContext(this, "");
     }
 
     /** Refuses the keys that belong to no part, and wrong values for all parts. Each part checks its own keys. */
@@ -152,7 +162,7 @@ public record PartSettings(ServiceDescription service, PartContext.Purpose purpo
     public Settings of(String part) {
         Settings all = all();
         Settings named = part.startsWith(IDS) ? ofSequence(part) : all;
-        Settings own = named.below(part).withContext(new PartContext(service, part, purpose));
+        Settings own = named.below(part).withContext(new PartContext(this, part));
         Map<String, String> defaults = shared(all);
         if (part.equals("tcc") || part.equals("two-phase")) {
             defaults.put("home", home(part));

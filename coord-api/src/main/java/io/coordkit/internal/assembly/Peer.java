@@ -82,12 +82,12 @@ public record Peer(String name, String url, @Nullable Object client, Settings se
         ServiceDescription service = context.service();
         String part = context.part();
         if (part.equals("two-phase")) {
-            return ofTwoPhase(service, endpoints);
+            return ofTwoPhase(context, endpoints);
         }
         Map<String, Peer> peers = switch (part) {
-            case "outbox" -> declared(service, Destination.class, service.remoteDestinations, endpoints);
-            case "sagas" -> declared(service, SagaEndpoint.class, service.remotes(true), endpoints);
-            case "tcc" -> declared(service, BranchEndpoint.class, service.remotes(false), endpoints);
+            case "outbox" -> declared(context, Destination.class, service.remoteDestinations, endpoints);
+            case "sagas" -> declared(context, SagaEndpoint.class, service.remotes(true), endpoints);
+            case "tcc" -> declared(context, BranchEndpoint.class, service.remotes(false), endpoints);
             default -> new TreeMap<>();
         };
         peers.keySet().forEach(name -> new PartSettings(service).refuseIfSet(key(part, name)));
@@ -100,11 +100,12 @@ public record Peer(String name, String url, @Nullable Object client, Settings se
     }
 
     /** Two-phase commit has the declared participants of TCC too, unless it uses their names for something else. */
-    private static Map<String, Peer> ofTwoPhase(ServiceDescription service, Settings endpoints) {
+    private static Map<String, Peer> ofTwoPhase(PartContext context, Settings endpoints) {
+        ServiceDescription service = context.service();
         Settings all = new PartSettings(service).all();
         Set<String> set = all.below("two-phase.participants").keys();
         Settings ofDeclared = set.isEmpty() && !endpoints.names().isEmpty() ? endpoints : all.below("tcc.endpoints");
-        Map<String, Peer> peers = declared(service, BranchEndpoint.class, service.remotes(false), ofDeclared);
+        Map<String, Peer> peers = declared(context, BranchEndpoint.class, service.remotes(false), ofDeclared);
         peers.keySet().removeAll(set);
         peers.keySet().removeAll(all.below("two-phase.databases").names());
         peers.keySet().removeAll(service.xaDatabases.keySet());
@@ -112,12 +113,9 @@ public record Peer(String name, String url, @Nullable Object client, Settings se
     }
 
     private static Map<String, Peer> declared(
-            ServiceDescription service,
-            Class<?> local,
-            Map<String, ServiceDescription.Remote> remotes,
-            Settings endpoints) {
+            PartContext context, Class<?> local, Map<String, ServiceDescription.Remote> remotes, Settings endpoints) {
         Map<String, Peer> peers = new TreeMap<>();
-        service.endpoints.forEach((name, endpoint) -> {
+        context.runtime().endpoints.forEach((name, endpoint) -> {
             if (local.isInstance(endpoint)) {
                 peers.put(name, new Peer(name, "", endpoint, endpoints));
             }

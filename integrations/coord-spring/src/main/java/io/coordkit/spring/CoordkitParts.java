@@ -6,6 +6,7 @@ import io.coordkit.internal.Stores;
 import io.coordkit.internal.assembly.PartKey;
 import io.coordkit.internal.assembly.PartOpener;
 import io.coordkit.internal.assembly.PartSettings;
+import io.coordkit.internal.assembly.ServiceBuilder;
 import io.coordkit.internal.assembly.ServiceDescription;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.framework.ApplicationFramework;
@@ -72,7 +73,7 @@ final class CoordkitParts {
     /** Called through the bean definitions of {@link IdRegistrar}. */
     IdGenerator ids(String tag, String bean) {
         PartKey<IdGenerator> part = PartKey.ids(tag);
-        PartOpener opener = new PartOpener(new PartSettings(describe(part.name(), bean)));
+        PartOpener opener = new PartOpener(describe(part.name(), bean));
         closer.include(bean);
         AutoCloseable ids = threads.call("coordkit-open", () -> opener.begin(part));
         try {
@@ -93,8 +94,8 @@ final class CoordkitParts {
                         + " coordinator knows it already. Remove the property, or rename the participant");
             }
         }
-        ServiceDescription service = describe(part.name(), bean);
-        service.endpoints.putAll(local);
+        PartSettings service = describe(part.name(), bean);
+        local.forEach(service.runtime()::addEndpoint);
         if (isSet("coordkit." + part.name() + ".name")) {
             order.beforeNamedCoordinator();
         }
@@ -106,10 +107,10 @@ final class CoordkitParts {
         boolean usesKafka = settings.entrySet().stream()
                 .anyMatch(setting -> setting.getKey().startsWith("coordkit." + part.name() + ".destinations.")
                         && setting.getValue().matches("\\s*kafka:[^/].*"));
-        ServiceDescription service = describe(part.name(), bean);
-        service.framework = host;
-        service.kafkaProducer.putAll(usesKafka ? clients.kafkaProducer() : Map.of());
-        return open(part, bean, service);
+        ServiceBuilder service = builder(part.name(), bean)
+                .framework(host)
+                .kafkaProducer(usesKafka ? clients.kafkaProducer() : Map.of());
+        return open(part, bean, new PartSettings(service.build()));
     }
 
     /** Returns the data source of the outbox or the sagas. Null if their database is no bean. */
@@ -138,7 +139,11 @@ final class CoordkitParts {
      *
      * @param bean the name of the bean that is created
      */
-    ServiceDescription describe(String part, String bean) {
+    PartSettings describe(String part, String bean) {
+        return new PartSettings(builder(part, bean).build());
+    }
+
+    private ServiceBuilder builder(String part, String bean) {
         Map<String, Object> used = new HashMap<>();
         settings.forEach((key, value) -> {
             if (key.startsWith("coordkit." + part + ".") && value.startsWith(ApplicationClients.PREFIX)) {
@@ -148,15 +153,15 @@ final class CoordkitParts {
                 clients.address(client).ifPresent(address -> stores.locate(value, address));
             }
         });
-        ServiceDescription service = new ServiceDescription(null).addSettings(settings, used);
-        service.observer = observer;
-        service.hook = hook;
-        service.stores = stores;
-        return service;
+        return new ServiceBuilder(null)
+                .addSettings(settings, used)
+                .observer(observer)
+                .hook(hook)
+                .stores(stores);
     }
 
-    private <T extends AutoCloseable> T open(PartKey<T> part, String bean, ServiceDescription service) {
+    private <T extends AutoCloseable> T open(PartKey<T> part, String bean, PartSettings service) {
         closer.include(bean);
-        return threads.call("coordkit-open", () -> new PartOpener(new PartSettings(service)).open(part));
+        return threads.call("coordkit-open", () -> new PartOpener(service).open(part));
     }
 }

@@ -9,6 +9,7 @@ import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.admission.CallLimit;
 import io.coordkit.internal.assembly.PartOpener;
 import io.coordkit.internal.assembly.PartSettings;
+import io.coordkit.internal.assembly.ServiceBuilder;
 import io.coordkit.internal.assembly.ServiceDescription;
 import io.coordkit.internal.budget.BudgetPermit;
 import io.coordkit.internal.budget.Nesting;
@@ -278,8 +279,8 @@ class ParticipantEntryTest {
 
     /** Opens a participant as a kit does, because these two builders take no hook. */
     private AutoCloseable withHook(ParticipantSteps<String, Void> steps) {
-        ServiceDescription service = new ServiceDescription(shop.pool);
-        service.hook = HookRunner.of(hook);
+        ServiceDescription service =
+                new ServiceBuilder(shop.pool).hook(HookRunner.of(hook)).build();
         return new PartOpener(new PartSettings(service)).openParticipant(shop.pool, STOCK, steps, Map.of());
     }
 

@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.internal.assembly.PartContext;
+import io.coordkit.internal.assembly.PartSettings;
+import io.coordkit.internal.assembly.ServiceBuilder;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
@@ -86,11 +88,12 @@ class H2SagaGuardTest extends GuardCases {
     @Test
     void aHook_surroundsOnlyTheCompensationThatUndoesAnAction_andSeesItsRequest() throws Exception {
         List<Object> hooked = new CopyOnWriteArrayList<>();
-        PartContext context = PartContext.alone();
-        context.service().hook = HookRunner.of((call, work) -> {
+        HookRunner hook = HookRunner.of((call, work) -> {
             hooked.add(call.input());
             work.run();
         });
+        PartContext context =
+                new PartSettings(new ServiceBuilder(null).hook(hook).build()).context();
         get(participant().act(asking(call(run, "done"), "book")));
 
         try (SagaEndpoint participant = guarded(ParticipantType.of("stock", Codec.text(), Codec.bytes()))

@@ -7,6 +7,8 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.internal.assembly.PartContext;
+import io.coordkit.internal.assembly.PartSettings;
+import io.coordkit.internal.assembly.ServiceBuilder;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.spi.BranchCall;
@@ -60,8 +62,8 @@ class TccGuardTest {
     }
 
     private GuardedParticipant open(HookRunner hook) {
-        PartContext context = PartContext.alone();
-        context.service().hook = hook;
+        PartContext context =
+                new PartSettings(new ServiceBuilder(null).hook(hook).build()).context();
         return GuardedParticipant.on(stock.pool, ListedStock.TYPE, stock)
                 .asksNobody()
                 .open(context);

@@ -3,7 +3,6 @@ package io.coordkit.spring.internal.participant;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.assembly.PartOpener;
 import io.coordkit.internal.assembly.PartSettings;
-import io.coordkit.internal.assembly.ServiceDescription;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.spring.internal.ApplicationWork;
 import io.coordkit.txn.BranchAdmin;
@@ -30,7 +29,7 @@ public final class ParticipantOpener implements SmartInitializingSingleton, Disp
 
     private final ServedParticipants served;
     private final ConfigurableListableBeanFactory beans;
-    private final Supplier<ServiceDescription> service;
+    private final Supplier<PartSettings> service;
     private final Threads threads;
     private final InquiryLogs logs;
     private final ApplicationWork work;
@@ -40,7 +39,7 @@ public final class ParticipantOpener implements SmartInitializingSingleton, Disp
     public ParticipantOpener(
             ServedParticipants served,
             ConfigurableListableBeanFactory beans,
-            Supplier<ServiceDescription> service,
+            Supplier<PartSettings> service,
             Threads threads) {
         this.served = served;
         this.beans = beans;
@@ -60,7 +59,7 @@ public final class ParticipantOpener implements SmartInitializingSingleton, Disp
                     "The participants " + served.byName().keySet()
                             + " need a database. Add spring-boot-starter-jdbc or spring-boot-starter-data-jpa");
         }
-        PartOpener parts = new PartOpener(new PartSettings(service.get()));
+        PartOpener parts = new PartOpener(service.get());
         Map<String, InquiryEndpoint> asked = logs.open(parts.settings());
         for (ServedParticipants.Declared each : served.all()) {
             GuardedParticipant participant =
