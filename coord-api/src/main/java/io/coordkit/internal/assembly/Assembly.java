@@ -7,9 +7,6 @@ import io.coordkit.internal.StoreUse;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.concurrent.LazyStoreConnection;
 import io.coordkit.internal.concurrent.Threads;
-import io.coordkit.outbox.Outbox;
-import io.coordkit.saga.Saga;
-import io.coordkit.saga.Sagas;
 import io.coordkit.txn.TxnService;
 import io.coordkit.txn.internal.NamedLogs;
 import io.coordkit.txn.internal.TransportProvider;
@@ -90,10 +87,10 @@ public final class Assembly {
             server.start(participants, logs);
             // Generators get ready in parallel, so all of them begin before the first wait.
             described.stream().filter(key -> key.type() == IdGenerator.class).forEach(this::open);
-            described.forEach(key -> finishStart(open(key)));
+            described.forEach(this::finishStart);
             keepSpares();
             started.complete(true);
-            opened.values().forEach(Assembly::beginWork);
+            opened.forEach(Assembly::beginWork);
         } catch (Throwable e) {
             close();
             throw e;
@@ -111,24 +108,12 @@ public final class Assembly {
         }
     }
 
-    private void finishStart(AutoCloseable part) {
-        if (part instanceof IdGenerator ids) {
-            ids.awaitReady();
-        } else if (part instanceof Outbox outbox) {
-            WorkGate.of(List.of(part)).forEach(gate -> gate.opensWith(started));
-            service.destinations.forEach(outbox::deliverTo);
-        } else if (part instanceof Sagas sagas) {
-            WorkGate.of(List.of(part)).forEach(gate -> gate.opensWith(started));
-            sagas.register(service.sagas.toArray(Saga<?>[]::new));
-        }
+    private <T extends AutoCloseable> void finishStart(PartKey<T> key) {
+        key.lifecycle().finishStart(open(key), service, started);
     }
 
-    private static void beginWork(AutoCloseable part) {
-        if (part instanceof Outbox outbox) {
-            outbox.wake();
-        } else if (part instanceof Sagas sagas) {
-            sagas.register();
-        }
+    private static <T extends AutoCloseable> void beginWork(PartKey<T> key, AutoCloseable part) {
+        key.lifecycle().beginWork(key.type().cast(part));
     }
 
     /** Returns the service's logs by their names. They also answer for participants that the service no longer declares. */

@@ -13,15 +13,17 @@ import io.coordkit.txn.TwoPhase;
  * @param kind the word after {@code coordkit.} in the keys of its settings
  * @param tag empty, except for ids
  */
-public record PartKey<T extends AutoCloseable>(String kind, String tag, Class<T> type) {
-    public static final PartKey<LockClient> LOCKS = new PartKey<>("locks", "", LockClient.class);
-    public static final PartKey<Outbox> OUTBOX = new PartKey<>("outbox", "", Outbox.class);
-    public static final PartKey<Sagas> SAGAS = new PartKey<>("sagas", "", Sagas.class);
-    public static final PartKey<TwoPhase> TWO_PHASE = new PartKey<>("two-phase", "", TwoPhase.class);
-    public static final PartKey<Tcc> TCC = new PartKey<>("tcc", "", Tcc.class);
+public record PartKey<T extends AutoCloseable>(String kind, String tag, Class<T> type, PartLifecycle<T> lifecycle) {
+    public static final PartKey<LockClient> LOCKS = new PartKey<>("locks", "", LockClient.class, PartLifecycle.none());
+    public static final PartKey<Outbox> OUTBOX =
+            new PartKey<>("outbox", "", Outbox.class, PartLifecycle.OfOutbox.INSTANCE);
+    public static final PartKey<Sagas> SAGAS = new PartKey<>("sagas", "", Sagas.class, PartLifecycle.OfSagas.INSTANCE);
+    public static final PartKey<TwoPhase> TWO_PHASE =
+            new PartKey<>("two-phase", "", TwoPhase.class, PartLifecycle.none());
+    public static final PartKey<Tcc> TCC = new PartKey<>("tcc", "", Tcc.class, PartLifecycle.none());
 
     public static PartKey<IdGenerator> ids(String tag) {
-        return new PartKey<>("ids", tag, IdGenerator.class);
+        return new PartKey<>("ids", tag, IdGenerator.class, PartLifecycle.OfIds.INSTANCE);
     }
 
     /** Such as {@code locks} or {@code ids.order}. */
