@@ -12,7 +12,7 @@ import java.util.function.Supplier;
 public final class BuilderAccess {
     private BuilderAccess() {}
 
-    /** @param endpoints is called only when the application asks for its gRPC services */
+    /** The supplier is called only when the application asks for its gRPC services. */
     public static void serve(Coordkit.Builder builder, Supplier<TransportProvider.Served> endpoints) {
         try {
             Method serve = Coordkit.Builder.class.getDeclaredMethod("serve", Supplier.class);
