@@ -30,6 +30,33 @@ package io.coordkit;
  * other schemas with tables, a routing data source, and triggers or policies that read a session variable. This check
  * misses a variable that only your own SQL reads, a trigger that its account cannot see, and a role that only limits
  * privileges.
+ *
+ * <h2>Code that runs without the tenant</h2>
+ *
+ * <ul>
+ *   <li>The callbacks of a future that an {@code AsyncDestination} returns. The hook surrounds only the destination's
+ *       {@code send}.
+ *   <li>Local work that runs on a Coordkit thread instead of the caller's. An H2 database on disk causes this, so test
+ *       tenants with in-memory H2.
+ *   <li>Coordkit's own statements. If your {@code DataSource} chooses the tenant's database by an
+ *       {@code InheritableThreadLocal}, these statements go to the tenant that was set when you opened the
+ *       {@code Coordkit} instance. So open one instance for each tenant, while that tenant is set.
+ * </ul>
+ *
+ * <h2>In Quarkus</h2>
+ *
+ * <p>Quarkus asks your {@code TenantResolver} only while a request context is active, and a step has none. So make the
+ * hook an {@code @ApplicationScoped} bean, and put {@code @ActivateRequestContext} on its method. There, set the tenant
+ * in the {@code @RequestScoped} bean that your resolver reads.
+ *
+ * <p>If each tenant has a schema, Quarkus switches a connection's schema only when Hibernate uses it. So a connection
+ * from the pool still has the schema of its last tenant:
+ *
+ * <ul>
+ *   <li>Call {@code setSchema} before you use plain JDBC, even on {@code step.connection()} and in local work.
+ *   <li>Set {@code coordkit.schema} to the schema for Coordkit's tables, such as {@code public}. Otherwise Coordkit may
+ *       borrow a connection with a tenant's schema at startup, and create its tables there.
+ * </ul>
  */
 @FunctionalInterface
 public interface StepHook {

@@ -30,6 +30,34 @@ import java.util.concurrent.locks.Lock;
  * the last 10,000 of these locks. For an older one, {@code unlock} throws an {@link IllegalMonitorStateException}.
  *
  * <p>Thread-safe.
+ *
+ * <h2>Leases, downgrades and {@code isLocked}</h2>
+ *
+ * <ul>
+ *   <li>A re-entry does not restart a lease. After a lease has expired without {@code unlock}, the thread's next
+ *       {@code lock} throws, but {@code tryLock} requests the lock again.
+ *   <li>If a writer acquires the read lock and releases the write lock, other readers wait until it has released the
+ *       read lock too. The later end of both leases applies, or none if one lock has no lease.
+ *   <li>{@code isLocked} reads the store, unless the current thread holds the lock, and throws a
+ *       {@code LockUnreachableException} after 10 s without an answer. Each side of a read-write lock reports only its
+ *       own holders.
+ * </ul>
+ *
+ * <h2>Reentrant multi-locks</h2>
+ *
+ * <p>{@code MultiLock.asReentrantMultiLock} acquires one such lock per name. The watchdog renews them, unless you call
+ * {@code withLease} first.
+ *
+ * <ul>
+ *   <li>If {@code lock} fails or {@code tryLock} returns {@code false}, the thread holds the same locks as before the
+ *       call.
+ *   <li>If one of the locks was lost, the outermost {@code unlock} releases the others, and then throws a
+ *       {@code LockLostException}. {@code isHeldByCurrentThread()} releases the others too, and returns {@code false}.
+ *       With a lease, {@code tryLock} does so before it starts. Single locks that outer code has acquired stay held. A
+ *       later {@code unlock} of the lost entry throws an {@code IllegalMonitorStateException}.
+ *   <li>With a lease, the client extends the earlier leases when it has all locks, and retakes those that have expired.
+ *       If that fails, it releases all, and starts again until the timeout. A re-entered lock keeps its own expiry.
+ * </ul>
  */
 public interface FencedLock extends Lock {
 

@@ -15,6 +15,24 @@ import java.util.concurrent.locks.Lock;
  *
  * <p>Waiting threads do not poll the store, because the client notifies them. A caller can wait for at most 366 days,
  * and its maximum wait must be longer than zero. Thread-safe.
+ *
+ * <h2>Who gets a released mutex</h2>
+ *
+ * <p>Without {@code fair}, the callers of one client take turns. Between clients, the store decides:
+ *
+ * <ul>
+ *   <li>On Redis, PostgreSQL, etcd and ZooKeeper, the request that reached the store first wins. On the first two, an
+ *       expired mutex goes to whoever asks first.
+ *   <li>On MySQL, MariaDB and H2, no order is promised. The client that had the mutex yields to one that has waited for
+ *       100 ms.
+ *   <li>On Redlock, the oldest waiter is woken, but a new request can be faster.
+ * </ul>
+ *
+ * <p>If a waiter with a lease times out, the next one with the same lease takes over its request, so prefer a constant
+ * lease. Calls without a wait never queue. On etcd and ZooKeeper, they take one more round trip for 100 ms after a
+ * refusal.
+ *
+ * <p>Requests for a fair lock or a write lock are sent to the store 16 at a time.
  */
 public interface Mutex {
 

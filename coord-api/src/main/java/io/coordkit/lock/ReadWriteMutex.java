@@ -17,6 +17,19 @@ import java.util.concurrent.locks.ReadWriteLock;
  * <p>A mutex of the same name is a different lock. Holds do not belong to threads. So code that holds the read lock and
  * acquires the write lock, or the reverse, waits for itself. {@link #asReadWriteLock()} avoids this self-deadlock. Get
  * a read-write lock from {@link LockClient#readWrite}. Immutable and thread-safe.
+ *
+ * <h2>Leases</h2>
+ *
+ * <p>The client times a lease on either side. The store sees an ordinary lock, which the watchdog renews. When the
+ * lease expires, the client reports the lock as lost, runs the {@code onLost} callbacks, and releases it. Unlike with a
+ * lease on a mutex:
+ *
+ * <ul>
+ *   <li>The lock is lost if the store is unreachable for longer than the TTL.
+ *   <li>After a crash, the lock is free after one TTL, even if the lease is shorter.
+ *   <li>{@code remaining} is at most one TTL, and {@code extend} does not call the store.
+ *   <li>A minimum time is not supported.
+ * </ul>
  */
 public final class ReadWriteMutex {
     private final Mutex read;

@@ -16,6 +16,18 @@ import org.jspecify.annotations.Nullable;
  *
  * <p><b>Not promised.</b> A message can arrive twice, also after later messages of its key. An {@link Inbox} filters
  * out such duplicates. Thread-safe.
+ *
+ * <h2>Locked keys and generated IDs</h2>
+ *
+ * <p>{@code outbox.send} locks the key of its message until your transaction ends. At an isolation level above
+ * {@code READ COMMITTED}, this lock can cause a serialization failure. If so, retry the transaction.
+ *
+ * <p>On MySQL and MariaDB, {@code outbox.send} can also wait for a transaction that uses a different key, or fail with
+ * a deadlock. This is rare: your key must be new or idle (not used recently), and a transaction that also used a new or
+ * idle key must have just rolled back. Messages without a key are not affected.
+ *
+ * <p>On MySQL and MariaDB, {@code send} and {@code Inbox.once} change the value of {@code LAST_INSERT_ID()}, so read it
+ * before these calls.
  */
 public interface Outbox extends MessageWriter, AutoCloseable {
 

@@ -32,6 +32,20 @@ import org.jspecify.annotations.Nullable;
  * <p>Each method that adds a step throws an {@link IllegalArgumentException} if the step is out of order, if its name
  * is taken, or if there are more than {@value #MAX_STEPS} steps.
  *
+ * <h2>Deploys</h2>
+ *
+ * <p>With a new version, open sagas continue with their old steps and classes. If you roll that deploy back, the sagas
+ * of the new version are stuck until you redeploy it. With the same version, changed steps leave open sagas stuck, and
+ * a changed class reads the stored values. <b>A renamed property is then read as null, 0 or false, usually without an
+ * error.</b> To get an error, use a record with {@code @JsonProperty(required = true)}. For signals, see
+ * {@code SagaSignal}.
+ *
+ * <p>A client may retry its request for a saga of version 1 after you have deployed version 2. If the process has both
+ * versions, {@code start} returns the old saga if the inputs are equal when read with the old class. With only version
+ * 2, {@code start} fails unless the input has the same bytes, so use {@code find}; {@code result} fails too. A process
+ * that has not registered the saga cannot check its version, so check {@code status().version()} before you read a
+ * result.
+ *
  * @param <I> the type of the input
  */
 public final class Saga<I> {

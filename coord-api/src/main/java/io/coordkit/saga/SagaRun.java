@@ -11,6 +11,13 @@ import java.util.Optional;
  * <p>The methods throw a {@link io.coordkit.BackendUnreachableException} if the database fails. They throw an
  * {@link IllegalStateException} if {@link Sagas} is closed. They also throw it if the saga is not stored, because the
  * transaction that started it has not committed, or its retention period has expired.
+ *
+ * <h2>Moving a timer</h2>
+ *
+ * <p>To move a sleeping saga to another time, start a new saga and cancel the old one in the same transaction. Even
+ * after a crash, exactly one of the two is then active. Pass your connection to both calls, cancel last, and roll back
+ * if {@code cancel} returns false. With JPA, flush before you cancel. Give the new saga a new ID, because {@code start}
+ * would otherwise return the cancelled one.
  */
 public interface SagaRun {
 

@@ -15,6 +15,44 @@ import org.jspecify.annotations.Nullable;
  * <p>A step that is already running does not wait for the transaction that sends a signal. The exception is a {@code
  * SERIALIZABLE} transaction on MySQL or MariaDB, where the signal locks the rows that it reads.
  *
+ * <h2>At and after the pivot</h2>
+ *
+ * <p>If the signal step was added with {@code pivot} or {@code then}, {@code cancel} and the deadline do not end its
+ * wait. At its timeout, a pivot aborts the saga. After the pivot, the saga needs attention instead, and a late signal
+ * still resumes it. Such a step needs no compensation. But nothing would undo an early signal if an earlier step
+ * refused, so {@code signal} returns {@code TOO_EARLY} until the saga has reached the step, or passed its pivot.
+ *
+ * <h2>Invalid, late and duplicate signals</h2>
+ *
+ * <ul>
+ *   <li>{@code signal} throws an {@code IllegalArgumentException} if the saga has no step for the signal, the value is
+ *       too large, or its identity is null or blank. Roll your transaction back.
+ *   <li>A timeout takes effect only when a running process notices it. If all processes were down, the saga may still
+ *       accept a late signal.
+ *   <li>Without an identity, the whole value is compared, so it must not contain a delivery timestamp.
+ *   <li>{@code signal} throws an {@code IllegalStateException} if it cannot tell whether a signal is a duplicate,
+ *       because a wrong answer could cause a wrong refund. That happens if an operator entered the first value with
+ *       another identity, if its identity is unreadable, or if, without an identity, it has other properties. An
+ *       operator must then compare the two values.
+ * </ul>
+ *
+ * <h2>Deploys</h2>
+ *
+ * <p>If two versions of a saga wait for different signals, choose the signal by {@code status().version()}. A separate
+ * service that only sends signals also deletes finished sagas, so give it the same {@code coordkit.sagas.retention}.
+ *
+ * <p>A sender that has the saga's definition rejects a value that does not match the step's class. Otherwise a JSON
+ * value is checked only when the step reads it. The saga then needs attention if a property has an unreadable type, or
+ * if a primitive property is missing beside an extra value of the same JSON type, which suggests a renaming. Resend the
+ * signal, or add a {@code @JsonAlias} and retry. <b>Any other missing or renamed property is silently read as null, 0
+ * or false.</b>
+ *
+ * <h2>Isolation levels</h2>
+ *
+ * <p>If you call {@code signal} or {@code cancel} in a transaction with an isolation level above
+ * {@code READ COMMITTED}, the database may report a serialization failure. If so, retry the transaction. On MySQL and
+ * MariaDB, both calls can start your transaction's snapshot, so take your row locks first.
+ *
  * @param <V> the type of the signal's value
  */
 public final class SagaSignal<V> {

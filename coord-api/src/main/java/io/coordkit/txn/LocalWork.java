@@ -13,14 +13,36 @@ import java.sql.SQLException;
  * the transaction is aborted.
  *
  * <p>In some cases, the work runs on a thread of the coordinator instead, without the caller's tenant and user.
- * Examples are a log in the files of an embedded H2, and the setting {@code own-writes-as-caller=false}. See
- * {@code docs/reference/your-code.md}.
+ * Examples are a log in the files of an embedded H2, and the setting {@code own-writes-as-caller=false}.
  *
  * <p>A statement is cancelled if it takes one minute. If the log's data source has a timeout of its own, that timeout
  * applies instead. On MySQL, this is {@code socketTimeout} in the URL.
  *
  * <p>An interrupt of the caller's thread can abort the work while it waits for a connection. On a virtual thread, an
  * interrupt can also abort a statement.
+ *
+ * <h2>Timeouts and threads</h2>
+ *
+ * <p>The work may overrun the transaction's deadline by {@code coordkit.tcc.log-timeout}. If it then still waits for
+ * the database, Coordkit aborts the connection, and the outcome is {@code Unknown}. Coordkit cannot interrupt other
+ * waits, such as an HTTP call. An interrupt of the caller can also give {@code Unknown}. The work and the decision
+ * still commit atomically.
+ *
+ * <p>The work also runs on a coordinator's thread if the pool takes part in JTA without {@code Jta.dataSource}, or if
+ * the log is your own {@code TransactionalLog}.
+ *
+ * <h2>If a wrapper shares the caller's transaction</h2>
+ *
+ * <p>Coordkit can suspend only Spring and JTA transactions. With any other framework, write only through the connection
+ * that this function gets.
+ *
+ * <p>Some pool wrappers, such as dynamic-datasource with {@code @DSTransactional}, return the connection of the open
+ * transaction every time. The caller's rollback could then erase the decision, so Coordkit borrows a second connection.
+ * That one has no tenant. So the work is rejected if there is a sign of tenants: a hook, or another URL, schema or role
+ * on the two connections.
+ *
+ * <p>If you wrap your pool, and use neither the Spring starter nor JTA, turn auto-commit on in the pool. Otherwise
+ * every connection looks as if the caller had a transaction open on it.
  *
  * @param <T> what the transaction's body returned
  */

@@ -39,6 +39,11 @@ import java.util.function.LongSupplier;
  * used faster is from CosId.
  *
  * <p>Thread-safe.
+ *
+ * <h2>Threads</h2>
+ *
+ * <p>Sequences with equal settings for their store share its connection and up to eight threads, unless they use
+ * several databases. If a caller waits for IDs while all eight are busy, its sequence gets a further thread.
  */
 public final class SegmentIds implements PrefetchedIds {
     private final String tag;

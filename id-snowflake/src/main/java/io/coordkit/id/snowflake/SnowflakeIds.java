@@ -67,6 +67,12 @@ import java.util.function.LongSupplier;
  * window at most, even if {@link SnowflakeOptions#patience} is longer.
  *
  * <p>Thread-safe.
+ *
+ * <h2>Threads</h2>
+ *
+ * <p>Sequences with the same {@code worker-store} and the same {@code worker-...} settings share one connection to that
+ * store, and up to three heartbeat threads. While the store hangs, there is one thread for three sequences, and while
+ * it answers slowly, up to one for each. A store that hangs delays no heartbeat of another store.
  */
 public final class SnowflakeIds implements IdGenerator, IdView.Source {
     private final AtomicBoolean closed = new AtomicBoolean();

@@ -38,6 +38,45 @@ import tools.jackson.databind.json.JsonMapper;
  *
  * <p>A field or getter whose {@code @JsonIgnoreProperties} names properties is not checked for lost data. If your own
  * codec wraps one of these codecs, the receiver does not reject numbers that it must round.
+ *
+ * <h2>Values that are rejected</h2>
+ *
+ * <p>Each written value is read back, and compared with the original field by field, so your classes need no
+ * {@code equals}. These values would not arrive unchanged:
+ *
+ * <ul>
+ *   <li>A field that Jackson does not write. Use a record, a getter or {@code @JsonProperty}. If it need not arrive, as
+ *       with a cached hash code, mark it {@code transient} or {@code @JsonIgnore}.
+ *   <li>A number in a {@code Map<String, Object>} with more digits than a {@code double} has. Declare it as
+ *       {@code BigDecimal}.
+ *   <li>A subclass with data that the declared class lacks. Use {@code @JsonTypeInfo(use = Id.NAME)} with
+ *       {@code @JsonSubTypes}.
+ *   <li>A {@code java.sql.Timestamp} with fractions of a millisecond. Use {@code Instant}.
+ *   <li>A result or a saga's input that Jackson cannot instantiate. Add a no-argument constructor, or
+ *       {@code @JsonCreator}. You may send a request or message of such a class, but only its getters are checked, and
+ *       the receiver needs another class.
+ * </ul>
+ *
+ * <h2>Changes that are not reported</h2>
+ *
+ * <ul>
+ *   <li>With your own Jackson mapper, a time keeps its instant, but may lose its time zone. The codec then warns once.
+ *       With Spring Boot's mapper, an {@code OffsetDateTime} arrives in UTC, and a {@code ZonedDateTime} keeps its
+ *       offset ({@code +01:00}) but loses its region ({@code Europe/Berlin}). Coordkit's default mapper keeps both.
+ *   <li>If your mapper has a time zone, times arrive in that zone. Without one, Jackson normally reads a
+ *       {@code ZonedDateTime} in UTC. The codec overrides this, keeps the offset, and warns once. To silence the
+ *       warning, annotate the property with {@code @JsonFormat(without = ADJUST_DATES_TO_CONTEXT_TIME_ZONE)}. To get
+ *       UTC instead, create the codec with {@code withMapperTimeZone(mapper)} from {@code JacksonCodecs} or
+ *       {@code Jackson2Codecs}.
+ *   <li>A collection or a number may arrive as another class. For example, a {@code Long} in a
+ *       {@code Map<String, Object>} can become an {@code Integer}. An empty value may arrive as null. Maps and sets
+ *       lose their order. A {@code Date} keeps only milliseconds, and 19.90 in a {@code Map<String, Object>} becomes
+ *       19.9.
+ *   <li>An instance of a subclass that adds no data arrives as the declared class. A value that is declared as
+ *       {@code Object} arrives as plain maps, lists, strings and numbers.
+ *   <li>If your own codec, serializer, getter or {@code @JsonFormat} pattern drops data, Coordkit treats the loss as
+ *       intended. For example, a pattern without seconds loses the seconds.
+ * </ul>
  */
 public final class JacksonCodecs {
     private JacksonCodecs() {}

@@ -15,12 +15,28 @@ import javax.sql.DataSource;
  *
  * <p>Each step then runs in a new JTA transaction, which also contains Coordkit's record of that step. The same holds
  * for a {@link io.coordkit.txn.LocalWork} and its decision. {@code outbox.send}, {@code inbox.once} and
- * {@code sagas.startInTransaction} join the caller's transaction. Coordkit's other statements never join it. The limits
+ * {@code sagas.startInTransaction} join the caller's transaction. Coordkit's other statements never join it. The main rules
  * are in {@code docs/reference/your-code.md}. Stateless.
  *
  * <p>Hibernate flushes in an interposed synchronization. Coordkit's checks and timeouts cover such listeners only if
  * the manager is Narayana, and nothing wraps its transactions. With any other manager, call {@code flush()} at the end
  * of your code, and catch no SQL errors in such listeners.
+ *
+ * <h2>Further limits</h2>
+ *
+ * <ul>
+ *   <li>Coordkit cannot see the statements that JPA sends. So let deadlock exceptions propagate, and avoid native
+ *       queries that commit, such as {@code TRUNCATE} on MySQL: either ends the transaction while your code continues.
+ *       A JPA statement times out after one minute, unless the pool's URL has a {@code socketTimeout}.
+ *   <li>While a local step runs, {@code cancel} of its saga waits. Do not call it while you lock rows that the step
+ *       needs.
+ *   <li>The timeout of the JTA transaction manager also applies to your code. The commit itself is limited only by the
+ *       pool's {@code socketTimeout}.
+ *   <li>Agroal, the pool of Quarkus, rejects {@code rollback(savepoint)}. Use the SQL statements {@code SAVEPOINT} and
+ *       {@code ROLLBACK TO SAVEPOINT}.
+ *   <li>If you pass a JTA pool without {@code dataSource}, a {@code @Transactional} method in a step commits
+ *       separately, even if the step fails. Coordkit warns about this only if the pool is Agroal.
+ * </ul>
  */
 public final class Jta {
     private Jta() {}

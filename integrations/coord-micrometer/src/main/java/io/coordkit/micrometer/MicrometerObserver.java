@@ -55,6 +55,31 @@ import java.util.concurrent.atomic.AtomicInteger;
  *
  * <p>The metrics of sagas begin with {@code coordkit.saga}, and those of messages with {@code coordkit.outbox}. The page
  * {@code docs/production/monitoring.md} lists them. Thread-safe.
+ *
+ * <h2>Metrics of sagas and the outbox</h2>
+ *
+ * <p>All {@code coordkit.saga} metrics have the tag {@code saga}:
+ *
+ * <ul>
+ *   <li>{@code started} (counter): also if the starting transaction rolled back
+ *   <li>{@code step} (timer): attempts, by {@code step}, {@code call} (action or compensation) and {@code outcome}
+ *       (done, refused or failed)
+ *   <li>{@code aborted} (counter): by {@code cause} (refused, deadline, cancelled or timeout)
+ *   <li>{@code finish} (timer): the duration, by {@code outcome} (completed, compensated or abandoned)
+ *   <li>{@code takeovers} (counter): sagas taken over from failed processes
+ *   <li>{@code open}, {@code attention}, {@code unregistered} (gauges, by {@code version}): all unfinished sagas, those
+ *       that need attention, and those whose definition no running process has
+ * </ul>
+ *
+ * <p>All {@code coordkit.outbox} metrics have the tag {@code destination}:
+ *
+ * <ul>
+ *   <li>{@code sent}, {@code failed} (counters): written messages, including those rolled back, and failed attempts
+ *   <li>{@code deliver}, {@code delay} (timers): successful deliveries, and the time from {@code send} to the
+ *       acknowledgement
+ *   <li>{@code backlog}, {@code blocked}, {@code oldest} (gauges): undelivered messages, failed ones, and the age of
+ *       the oldest in seconds
+ * </ul>
  */
 public final class MicrometerObserver implements CoordObserver {
     /** The greatest number of lock families, unless another one is set. */

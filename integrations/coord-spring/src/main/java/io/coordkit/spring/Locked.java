@@ -68,6 +68,60 @@ import java.lang.annotation.Target;
  *   <li>A {@code suspend} function starts on the dispatcher of its caller. If it can be skipped, it must return
  *       {@code Unit}, {@code Boolean} or a nullable type.
  * </ul>
+ *
+ * <p>A future is locked at each call; if the caller cancels or the lock is lost, its work continues, so stop it with
+ * {@code Hold.onLost}. A publisher or {@code Flow} is locked at each subscription, and is cancelled in both cases;
+ * blocking code inside it can outlast the lock. A {@code suspend} function is cancelled too, and keeps the lock until
+ * it ends. Kotlin needs {@code kotlinx-coroutines-reactor}. After a loss, the caller gets the {@code LockLostException}
+ * only when the work has completed or been cancelled. With the declared return type {@code Object}, the lock is
+ * released when the method returns.
+ *
+ * <p>The thread that completes the result waits up to 1 s for the release, so callbacks such as {@code thenApply} find
+ * the lock free, and see that thread's thread-local values. It does not wait if it has an open Spring transaction, if
+ * it is an event loop (any library's subclass of {@code Thread}), or while an earlier release is overdue. The callbacks
+ * then usually run on a Coordkit thread.
+ *
+ * <p>With JDBC or JPA, {@code @Transactional} commits as soon as the method returns its future. If the caller has begun
+ * a reactive transaction, the lock can be released before its commit, so lock the method that begins it.
+ *
+ * <h2>Commits without a check of the lock</h2>
+ *
+ * <p>In these cases, a transaction may commit although the caller gets a {@code LockLostException}:
+ *
+ * <ul>
+ *   <li>The commit happens after the method has returned its future or publisher.
+ *   <li>The transaction is reactive, or runs in a {@code suspend} function.
+ *   <li>A {@code BEFORE_COMMIT} event listener calls the {@code @Locked} method, and no earlier call in that
+ *       transaction has acquired the lock.
+ * </ul>
+ *
+ * <h2>With {@code each}</h2>
+ *
+ * <ul>
+ *   <li>Exactly one expression in the lock name must return a collection or an array. Otherwise the call fails. It also
+ *       fails if an element is {@code null}, is itself a collection, or does not override {@code toString}.
+ *   <li>Duplicate elements are locked once. With an empty collection, the method runs without a lock, and
+ *       {@code isHeld()} of its {@code MultiHold} returns {@code false}.
+ *   <li>{@code maxWait} is the timeout for acquiring all locks together. The {@code atMost} lease counts from when the
+ *       method has all locks. If the store does not acknowledge that within 750 ms, the method runs with the rest of
+ *       the earlier leases, and Coordkit logs a warning. {@code atLeast} is rejected at startup.
+ *   <li>If one of the locks is lost, all count as lost.
+ *   <li>Nested {@code @Locked} calls re-enter the locks that they share. As with a multi-lock, an inner call that
+ *       acquires further locks can deadlock with another caller. The deadlock lasts until {@code maxWait} expires.
+ * </ul>
+ *
+ * <h2>With {@code mode}</h2>
+ *
+ * <ul>
+ *   <li>A {@code WRITE} method may call a {@code READ} method. The inner call re-enters the write lock.
+ *   <li>A read lock cannot be upgraded: a {@code WRITE} method that is called from a {@code READ} method throws an
+ *       {@code IllegalMonitorStateException} at once. The same happens if one transaction calls first a {@code READ}
+ *       and then a {@code WRITE} method, because the read lock is held until that transaction ends. In both cases, put
+ *       {@code mode = WRITE} on the outer method.
+ *   <li>With {@code READ} or {@code WRITE}, {@code atMost} sets a lease, and {@code atLeast} is rejected at startup.
+ *   <li>On a store without read-write locks, a {@code READ} or {@code WRITE} method throws a
+ *       {@code ConfigurationException}.
+ * </ul>
  */
 @Target({ElementType.METHOD, ElementType.ANNOTATION_TYPE})
 @Retention(RetentionPolicy.RUNTIME)

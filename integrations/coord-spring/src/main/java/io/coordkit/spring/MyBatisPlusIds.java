@@ -15,6 +15,9 @@ import org.jspecify.annotations.Nullable;
  * build your own {@code SqlSessionFactory}, also set this generator in its {@code GlobalConfig}.
  *
  * <p>It never closes the generators. Immutable and thread-safe.
+ *
+ * <p>Give each {@code MybatisSqlSessionFactoryBean} a new configuration:
+ * {@code factory.setGlobalConfig(GlobalConfigUtils.defaults().setIdentifierGenerator(generator))}.
  */
 public final class MyBatisPlusIds implements IdentifierGenerator {
     private final IdGenerator others;

@@ -19,6 +19,20 @@ import org.springframework.stereotype.Component;
  *
  * <p><b>Not promised:</b> writes on other threads or to other databases may be duplicated. See
  * {@code docs/guides/spring-participants.md}, and the rules in {@code docs/reference/your-code.md}.
+ *
+ * <h2>Isolation, savepoints, locks and refusals</h2>
+ *
+ * <ul>
+ *   <li><b>Isolation.</b> A step has the isolation level of the connection pool. If a step's method has
+ *       {@code @Transactional(isolation = ...)}, the application fails at startup. On a method that the step calls,
+ *       {@code isolation} has no effect.
+ *   <li><b>Savepoints.</b> If a step rolls back to a savepoint, only the database rolls back. The JPA entities in
+ *       memory keep their changes.
+ *   <li><b>Locks.</b> A step with {@code @Locked} holds a database connection while it waits for the lock. If the code
+ *       that calls {@code run} holds the same lock, the caller and the step deadlock.
+ *   <li><b>Refusals.</b> Coordkit does not store a try's refusal. If the response "sold out" is lost and the
+ *       coordinator retries, your method runs again, and may now succeed.
+ * </ul>
  */
 @Documented
 @Target(ElementType.TYPE)

@@ -46,7 +46,7 @@ import org.redisson.api.RedissonClient;
  * <p>Two clients can hold the same lock after a failover. Redis replicates asynchronously, so a lock can be lost with
  * its primary and then be granted again. The first holder learns this at its next renewal, at most a third of the TTL
  * later. Until then, only fencing tokens protect writes. With the setting or argument {@code replica-acks}, a
- * lock counts only when that many replicas have it. {@code docs/reference/lock-stores.md} describes the cost, and the
+ * lock counts only when that many replicas have it. The last sections describe the cost, and the
  * failovers that can still lose a lock.
  *
  * <p>By default, a primary that is cut off from all its replicas continues to grant locks. The Redis setting
@@ -98,6 +98,51 @@ import org.redisson.api.RedissonClient;
  * {@code shop}, the user's rights need the patterns {@code ~shop:* &shop:*}.
  *
  * <p>The returned clients are thread-safe.
+ *
+ * <h2>Replica acknowledgement</h2>
+ *
+ * <p>If too few replicas answer within 500 ms, an acquiring client releases the lock, and retries until the caller's
+ * timeout. The watchdog retries a renewal within the TTL. {@code Hold.extend} throws a
+ * {@code LockUnreachableException}, and the old expiry stays. Releases, forced releases, {@code RedisFence} and IDs
+ * never wait for replicas. A proxy in front of Redis must support {@code WAIT}.
+ *
+ * <p>Concurrent calls share one {@code WAIT}, which starts after the previous one returns. A notified waiter calls
+ * Redis again to confirm its lock, and a client requests a lock again only when Redis has answered its release.
+ * Counting the connected replicas takes one more round trip. Each client opens one more connection for each primary, or
+ * two with Lettuce in a cluster. In one measurement on two shared cores, one thread reached about half of the default
+ * throughput, and 32 threads about two thirds.
+ *
+ * <p>A lock can still have two holders in these cases:
+ *
+ * <ul>
+ *   <li>A process without {@code replica-acks} acquires the lock.
+ *   <li>A failover promotes a replica that has not acknowledged the lock. Sentinel and Redis Cluster prefer the most
+ *       up-to-date replica, but that one may be unreachable, or have a worse {@code replica-priority}.
+ *   <li>Split brain: the old primary still runs with enough replicas, in a network partition or briefly during
+ *       {@code SENTINEL FAILOVER}. Setting {@code replica-acks} to the total number of replicas prevents this, and also
+ *       the promotion of a replica that lacks the lock. But one failed replica then stops all locking.
+ *   <li>A server restarts without its latest writes, and is or becomes the primary. {@code WAIT} does not wait for an
+ *       fsync.
+ *   <li>A cluster migrates the lock's hash slot, and the new primary fails before it has replicated the migrated keys.
+ *   <li>A server's clock jumps forward, or the new primary's clock is ahead of the old one's.
+ * </ul>
+ *
+ * <h2>Your own Redisson client</h2>
+ *
+ * <ul>
+ *   <li>With Sentinel or Redis Cluster, set Redisson's {@code subscriptionMode} to {@code MASTER}.
+ *   <li>Set {@code pingConnectionInterval} to at most a sixth of {@code coordkit.locks.ttl}, so by default to 5 s.
+ *       Redisson then replaces a dead connection before your locks expire. Also keep {@code scanInterval} short,
+ *       because it delays Redisson's discovery of the new primary after a failover.
+ *   <li>For faster locking, give Redisson a pool of at least 10 connections, and {@code retryAttempts} of at least 1.
+ *       Only then does Coordkit borrow one connection per primary, and pipeline its lock commands over it. However, a
+ *       failing call can then take longer, by up to Redisson's {@code timeout}. For Redlock, use short timeouts and few
+ *       retries.
+ *   <li>If your {@code RedissonClient} uses a single address that moves to the new primary in a failover, it may stay
+ *       connected to the old primary, and get {@code READONLY} errors. Coordkit then reconnects all of that client's
+ *       connections, including those that your application uses. In-flight commands finish, but your subscriptions can
+ *       miss messages.
+ * </ul>
  */
 public final class RedisLocks {
     /**

@@ -62,6 +62,33 @@ import javax.sql.DataSource;
  * only if they use the same table.
  *
  * <p>The returned clients are thread-safe.
+ *
+ * <h2>Reading the lock table</h2>
+ *
+ * <p>These queries show the held locks, with times in your session's time zone:
+ *
+ * <pre>{@code
+ * -- PostgreSQL
+ * SELECT convert_from(name, 'UTF8') AS name, holder,
+ *        to_timestamp(last_grant / 1e6) AS since, to_timestamp(expires_at / 1e3) AS expires
+ * FROM coordkit_lock WHERE expires_at >= extract(epoch FROM now()) * 1000 ORDER BY 1;
+ *
+ * -- MySQL and MariaDB
+ * SELECT CONVERT(name USING utf8mb4) AS name, holder,
+ *        FROM_UNIXTIME(last_grant / 1000000) AS since, FROM_UNIXTIME(expires_at / 1000) AS expires
+ * FROM coordkit_lock WHERE expires_at >= UNIX_TIMESTAMP(NOW(3)) * 1000 ORDER BY 1;
+ *
+ * -- H2
+ * SELECT UTF8TOSTRING(name) AS name, holder,
+ *        DATEADD(MICROSECOND, last_grant, TIMESTAMP WITH TIME ZONE '1970-01-01 00:00:00Z') AT LOCAL AS since,
+ *        DATEADD(MILLISECOND, expires_at, TIMESTAMP WITH TIME ZONE '1970-01-01 00:00:00Z') AT LOCAL AS expires
+ * FROM coordkit_lock WHERE expires_at >= EXTRACT(EPOCH FROM CURRENT_TIMESTAMP) * 1000 ORDER BY 1;
+ * }</pre>
+ *
+ * <p>The column {@code holder} begins with the holder's host, process ID and a random part: {@code HOST.PID.RANDOM}.
+ * For a lease, it ends with {@code #} and a number. After {@code forceRelease}, it ends with {@code !revoked}. The
+ * reason for a forced release is stored for at least a day in an extra row, whose {@code name} is
+ * {@code revoked HOLDER: REASON}.
  */
 public final class SqlLocks {
     private SqlLocks() {}

@@ -81,6 +81,35 @@ import org.apache.curator.framework.CuratorFramework;
  * <p>{@code docs/reference/settings.md} lists the settings below {@code coordkit.locks}.
  *
  * <p>The returned clients are thread-safe.
+ *
+ * <h2>Password rotation</h2>
+ *
+ * <ol>
+ *   <li>Write the new password into each process's file, and keep the same user. A process detects the change within
+ *       4 s.
+ *   <li>Wait until all running processes have logged "the new password is in use". Only then start further processes
+ *       with the new password.
+ * </ol>
+ *
+ * <p>The old password still works after these steps. To revoke it:
+ *
+ * <ol>
+ *   <li>Do a rolling restart. Until its restart, a process still allows the old password on the znodes that it creates.
+ *   <li>Compute the hash of the new password: {@code printf %s 'USER:PASSWORD' | openssl sha1 -binary | base64}.
+ *   <li>In {@code zkCli.sh}, log in with {@code addauth digest USER:PASSWORD}.
+ *   <li>Run {@code setAcl -R /coordkit digest:USER:HASH:cdrwa}. Now only the new password can access Coordkit's znodes.
+ * </ol>
+ *
+ * <p>If you use a chroot or a key prefix, put it before {@code /coordkit} in the {@code setAcl} command. For the chroot
+ * {@code /apps} and the prefix {@code shop}, the path is {@code /apps/shop/coordkit}. Also run {@code setAcl} without
+ * {@code -R} for {@code /apps/shop}, and for {@code /apps} unless other accounts share that znode.
+ *
+ * <p>Without a password file, you must add the new ZooKeeper password manually. Log in with the old password, and run
+ * {@code setAcl} as in step 4 with both hashes: {@code digest:USER:OLD:cdrwa,digest:USER:NEW:cdrwa}. Keep the old hash
+ * while any process uses that password, or that process loses its locks.
+ *
+ * <p>Rotate ZooKeeper passwords rarely, because each rotation lengthens every znode's ACL. If the servers set the
+ * system property {@code zookeeper.DigestAuthenticationProvider.digestAlg}, set it in your processes too.
  */
 public final class ZooKeeperLocks {
     private ZooKeeperLocks() {}

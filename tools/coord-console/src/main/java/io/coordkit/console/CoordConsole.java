@@ -14,6 +14,16 @@ import java.net.URI;
  * sun.net.httpserver.nodelay} and {@code sun.net.httpserver.maxRspTime} unless they are set already.
  *
  * <p>Thread-safe.
+ *
+ * <h2>Security</h2>
+ *
+ * <ul>
+ *   <li>The console accepts changes only as same-origin POST requests with JSON.
+ *   <li>All files come from the jar. A Content-Security-Policy forbids inline scripts, other hosts and frames.
+ *   <li>Names and data are shown as plain text, never as HTML. Invisible characters appear as their codes.
+ *   <li>Passwords that the console recognises, as in a URL in an error message, are masked. Lists and logs never
+ *       contain requests or results.
+ * </ul>
  */
 public final class CoordConsole implements AutoCloseable {
     private final ConsoleServer server;

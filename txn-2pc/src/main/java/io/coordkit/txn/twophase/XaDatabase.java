@@ -22,6 +22,25 @@ import org.jdbi.v3.core.Jdbi;
  * {@code rewriteBatchedStatements}, {@code allowMultiQueries}, {@code useServerPrepStmts}, {@code cachePrepStmts} and
  * {@code pinGlobalTxToPhysicalConnection}.
  *
+ * <h2>A joining data source in the body</h2>
+ *
+ * <p>The work of an {@code XaParticipant} on this database counts as a body. In a step or in local work on the same
+ * pool, a joining source joins that transaction, even inside a body. {@code app:database} and {@code Coordkit.on} can
+ * use the source or its pool.
+ *
+ * <ul>
+ *   <li>Savepoints and {@code NESTED} work. A {@code close} with uncommitted writes aborts the transaction.
+ *   <li>A second transaction while one is open on the source is rejected, as with {@code REQUIRES_NEW} or Jdbi's
+ *       {@code useTransaction} inside {@code @Transactional}. So is a higher isolation level; set the level on the
+ *       {@code XADataSource}.
+ *   <li>A write on a connection that was borrowed before the body is rejected, so call {@code run} outside
+ *       {@code @Transactional}. Behind a {@code LazyConnectionDataSourceProxy}, that outer transaction may join
+ *       instead, and then cannot use its connection after the body.
+ *   <li>{@code outbox.send}, {@code inbox.once} and {@code sagas.startInTransaction} join if Coordkit uses the joining
+ *       source or its pool, and may wait for the next poll. {@code outbox.inTransaction} and {@code sagas.start} are
+ *       then rejected. Inside a transaction on the plain pool, the three calls join that one instead.
+ * </ul>
+ *
  * @param name the name of this database. It must be the same at every startup, because the transaction log and the
  *     database store it
  * @param source opens connections

@@ -77,6 +77,25 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Thread-safe.
  *
+ * <h2>Setting it up</h2>
+ *
+ * <ol>
+ *   <li>Open the participant with {@code on(database, type, work).asks(...)}, and put it on your gRPC server with
+ *       {@code GrpcParticipants.service}.
+ *   <li>In the calling service, declare it with {@code participant(type, url, access)}, and call {@code listen}. A
+ *       transaction can enlist TCC participants beside it, and both services' databases may be on one server.
+ * </ol>
+ *
+ * <p>The first argument of {@code asks} must be the name of the caller's transaction log, or the participant rejects
+ * its transactions. That is normally the caller's service name. If the caller uses the setting
+ * {@code coordkit.two-phase.participants.<name>}, it is {@code default}, unless you also set
+ * {@code coordkit.two-phase.home}.
+ *
+ * <p>Give the channel for outcome queries the addresses of all the caller's instances, and the policy
+ * {@code round_robin}. Otherwise the participant always asks the same instance, even if that one hangs.
+ *
+ * <p>If each tenant has a schema, the work must set it, because this participant bypasses your pool and its wrappers.
+ *
  * @param <P> the type of the payload
  */
 public final class XaParticipant<P> implements BranchEndpoint, WorkGate.Owner {

@@ -28,6 +28,24 @@ import java.util.Map;
  * service can confirm and cancel the branches of every coordinator.
  *
  * <p>All returned objects are thread-safe.
+ *
+ * <h2>Your own channel</h2>
+ *
+ * <p>To call through your own channel, for example for service discovery, pass {@code endpoint(channel, access)} to
+ * {@code CoordkitConfig.withClients} under a name such as {@code stock}, and set
+ * {@code coordkit.tcc.participants.stock=app:stock}. {@code GrpcInquiries}, {@code GrpcSagas} and {@code GrpcMessages}
+ * have the endpoints and services for outcome queries, sagas and messages.
+ *
+ * <p>With gRPC's option {@code directExecutor()}, a channel or server handles about twice as many calls per second. But
+ * all code then runs on gRPC's network threads, and must never block. So set the option only if nothing but a
+ * {@code Coordkit} instance, a coordinator or a {@code GuardedParticipant} uses the channel or server. Your
+ * interceptors must not block either.
+ *
+ * <h2>Your own server</h2>
+ *
+ * <p>To serve a participant that you have opened yourself, such as an {@code XaParticipant}, add {@code service} to
+ * your server. Do not add it to a server on which a {@code Coordkit} instance already serves TCC participants: both
+ * services have the same name, so the server would keep only the last.
  */
 public final class GrpcParticipants {
     static final CallLimit DEFAULT_LIMIT = CallLimit.atLeast(Duration.ofSeconds(5));

@@ -27,9 +27,29 @@ import org.jspecify.annotations.Nullable;
  * <p>This class sets the system properties {@code nodelay}, {@code maxRspTime} and {@code maxIdleConnections} below
  * {@code sun.net.httpserver}, unless they are set already. They apply to all such servers of the JVM, and the JDK reads
  * them only once. If the application starts another such server earlier, set them on the command line.
- * {@code docs/reference/opening.md} has their values and reasons.
+ * Their values and reasons are below.
  *
  * <p>Thread-safe.
+ *
+ * <h2>Serving participants that you have opened yourself</h2>
+ *
+ * <p>Pass the participants by name, and {@code tcc.inquiries()} by log name, to {@code TxnHandler.of}. Run the handler
+ * with {@code start} or {@code startTls}, in a {@code TxnServlet} that allows asynchronous requests, or through
+ * {@code adapter} on your own JDK server. At shutdown, close the participants first, so that the server can still send
+ * their last answers.
+ *
+ * <p>The starter serves participants only through Spring MVC, so a WebFlux application with
+ * {@code coordkit.http.secret} does not start. Define a bean of this class on a separate port instead, with
+ * {@code Participants.endpoint(name)}. Never call a transaction's {@code run} on an event loop, because it blocks.
+ *
+ * <p>The JDK's server reads three system properties once for the whole JVM. If your application has already started
+ * such a server, or uses {@code adapter}, set them on the command line:
+ *
+ * <ul>
+ *   <li>{@code -Dsun.net.httpserver.nodelay=true}, or responses with a body take some 40 ms longer
+ *   <li>{@code -Dsun.net.httpserver.maxRspTime=660}, or memory leaks when a client disconnects early
+ *   <li>{@code -Dsun.net.httpserver.maxIdleConnections=10000}, or some calls fail once 200 connections are idle
+ * </ul>
  */
 public final class TxnServer implements AutoCloseable {
     private static final Duration TRANSFER_LIMIT = Duration.ofSeconds(30);

@@ -43,6 +43,22 @@ import java.util.Map;
  * 1986, for presumed abort; Gray and Lamport, "Consensus on Transaction Commit", 2006, for a decision by a single
  * insert; Lampson and Sturgis, "Crash Recovery in a Distributed Data Storage System", 1979, for repeating idempotent
  * operations.
+ *
+ * <h2>Several logs</h2>
+ *
+ * <p>If one database is too small, shard the transactions across several logs, each in its own database:
+ *
+ * <ol>
+ *   <li>Open one coordinator per transaction log, and give each log its own name, as with {@code home("orders-1")}. By
+ *       default, all would have the name of the service.
+ *   <li>Before you use a new log, call {@code asks("orders-1", ...)} on every participant's builder, so that it can
+ *       query that log for outcomes. Otherwise it refuses that log's TCC tries.
+ *   <li>Put the log's number into each new transaction ID ({@code gid}), as in {@code 1-4711}, and choose the
+ *       coordinator by that number.
+ * </ol>
+ *
+ * <p><b>A transaction ID must always reach the same log.</b> Otherwise one log could commit {@code order-17} while
+ * another aborts its retry. So do not choose the log by a hash of the ID: when you add a log, some IDs would move.
  */
 public final class TccCoordinator extends CoordinatedService implements Tcc {
     /**

@@ -13,6 +13,21 @@ import java.sql.SQLException;
  * <p>If an action of Jdbi's {@code afterCommit} throws, Jdbi skips the later actions of the same handle. So if each
  * order of a batch registers an action, give each its own handle: {@code list.handle().getJdbi().useHandle(...)}.
  *
+ * <h2>When batches form, and if one fails</h2>
+ *
+ * <p>While one confirm runs, newly arriving confirms form a batch of up to 32. The batch starts when that confirm ends,
+ * or has run for 20 ms. A confirm that arrives alone, or is a retry, is never batched.
+ *
+ * <p>A batch of confirms belongs to several transactions. So it appears in no trace, and its log lines have no
+ * {@code gid} in their MDC. If you have a tenant hook, Coordkit does not batch, because a batch could mix tenants.
+ *
+ * <p>If a batch of confirms fails, Coordkit rolls it back, and confirms each order separately. The failure does not
+ * count towards {@code coordkit.tcc.max-attempts}. If one order's row is locked, the whole batch waits, and fails after
+ * 250 ms, or after 1 s on MySQL and MariaDB.
+ *
+ * <p>If your batch function calls a stored procedure that commits midway, Coordkit cannot tell which orders are
+ * confirmed. Every branch of that batch then needs attention.
+ *
  * @param <Q> the type of the request
  * @param <R> the type of the try's result; {@code Void} if there is none
  */

@@ -38,6 +38,19 @@ import io.lettuce.core.cluster.RedisClusterClient;
  * <p>While callers wait for locks, Coordkit makes the client ask every 10 seconds which node has which keys, and also
  * after a failed call. The client notices a change sooner if its own refresh is on. With Spring Boot, set
  * {@code spring.data.redis.lettuce.cluster.refresh.adaptive} to {@code true}.
+ *
+ * <h2>In production</h2>
+ *
+ * <ul>
+ *   <li>Lettuce and Redisson processes share their locks if they use the same database number. If you mix them, do not
+ *       give Redisson a {@code NameMapper}. It renames the keys, so a Lettuce process and a Redisson process could hold
+ *       the same lock at once.
+ *   <li>In a cluster, enable Lettuce's topology refresh, so that it detects a failover at once. With Spring Boot, set
+ *       {@code spring.data.redis.lettuce.cluster.refresh.adaptive=true}.
+ *   <li>If your application saturates {@code ForkJoinPool.commonPool()}, set {@code coordkit.locks.uri} to a Redis URI,
+ *       not to {@code app:redis}. The latter selects Spring's Redis client, which may wait for a thread of that pool to
+ *       authenticate a connection. With a URI, Coordkit's own client authenticates without that pool.
+ * </ul>
  */
 public final class LettuceRedis {
     private LettuceRedis() {}

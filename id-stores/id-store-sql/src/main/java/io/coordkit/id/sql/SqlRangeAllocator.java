@@ -60,6 +60,37 @@ import javax.sql.DataSource;
  * reserve until the allocator is closed; see {@code docs/production/pools.md}.
  *
  * <p>Thread-safe. {@link #close} does not close the data source.
+ *
+ * <h2>From one database to several</h2>
+ *
+ * <p>Suppose that one database has issued IDs up to 9,500 ({@code max_id}), and you want four databases with segments
+ * of 1,000 IDs. Each database must continue above 9,500, at a segment that it owns.
+ *
+ * <ol>
+ *   <li>Stop all generators. Set {@code databases=4} and {@code step=1000} for the sequence.
+ *   <li>On each database, insert or update the sequence's row in {@code id_generator}, with 4 x 1,000 = 4,000 in its
+ *       column {@code step}.
+ *   <li>For each database's {@code max_id}, begin at its offset (0, 1,000, 2,000 or 3,000), and add 4,000 until you
+ *       reach or pass 9,500. That gives 12,000, 13,000, 10,000 and 11,000.
+ * </ol>
+ *
+ * <p>If you add a database later, first insert such a row for each sequence. Without a row, it begins with its lowest
+ * segment, and reissues old IDs. To return to one database, set its {@code max_id} to the greatest of all databases,
+ * and {@code step} to the segment size.
+ *
+ * <h2>Sharing the table with other programs</h2>
+ *
+ * <ul>
+ *   <li>Your programs update a row with optimistic locking on the column {@code version}.
+ *   <li>Your programs first read {@code max_id}, then update it, and compute their segment from the value that they
+ *       read. They must not reread {@code max_id} after the update: by then, it may mark a segment that Coordkit has
+ *       fetched.
+ *   <li>Your programs do not expect {@code max_id} to grow by exactly {@code step}, because Coordkit fetches larger
+ *       segments under load. To prevent that, set {@code coordkit.ids.order.max-step=1}. Every segment then has the
+ *       minimum size, the row's {@code step}.
+ * </ul>
+ *
+ * <p>To allow tags that differ only in case on MySQL, run {@code id_generator-binary-mysql.sql} from this jar.
  */
 public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
     private static final Duration MAX_WAIT = Duration.ofSeconds(10);
