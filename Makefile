@@ -40,7 +40,7 @@ test-platforms: ## repeat rules on further servers, clients and frameworks, on t
 conformance: maven ## run all contracts on servers in containers, or on local ones without Docker; BACKEND=lock-etcd checks one backend, and BACKEND=facade runs the bank test; VERSIONS=oldest chooses the oldest servers; CONFORMANCE=--short leaves out repetitions
 	scripts/conformance $(CONFORMANCE)
 
-conformance-table: ## write the table of docs/guides/conformance.md from the results of full runs with VERSIONS=newest and VERSIONS=oldest
+conformance-table: ## write the table of coord-testkit/CONFORMANCE.md from the results of full runs with VERSIONS=newest and VERSIONS=oldest
 	$(MVN) -q -pl coord-testkit -am compile
 	java -cp coord-testkit/target/classes io.coordkit.testkit.ConformancePage
 

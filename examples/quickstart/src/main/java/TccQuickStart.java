@@ -1,3 +1,4 @@
+import com.mysql.cj.jdbc.MysqlDataSource;
 import io.coordkit.Coordkit;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
@@ -6,7 +7,6 @@ import io.coordkit.txn.tcc.TccSteps;
 import java.time.Duration;
 import java.util.List;
 import org.jdbi.v3.core.Jdbi;
-import org.postgresql.ds.PGSimpleDataSource;
 
 public class TccQuickStart {
     static final ParticipantType<String, Void> STOCK = ParticipantType.of("stock", Codec.text());
@@ -22,9 +22,9 @@ public class TccQuickStart {
             (step, sku, none) -> step.handle().execute(MOVE, 1, -1, sku)); // cancel: put it back
 
     public static void main(String[] args) throws InterruptedException {
-        PGSimpleDataSource database = new PGSimpleDataSource(); // in an application, your pool
-        database.setUrl("jdbc:postgresql://localhost:5432/postgres?user=postgres&password=secret");
-        database.setOptions("-c lock_timeout=3s");
+        MysqlDataSource database = new MysqlDataSource(); // in an application, your pool
+        database.setUrl("jdbc:mysql://localhost:3306/shop?user=root&password=secret"
+                + "&sessionVariables=innodb_lock_wait_timeout=3");
         Jdbi sql = Jdbi.create(database);
         sql.useHandle(db -> db.execute("CREATE TABLE IF NOT EXISTS shelf AS SELECT 'book' sku, 3 free, 0 held"));
         try (Coordkit kit = Coordkit.on(database).participant(STOCK, STEPS).open()) {

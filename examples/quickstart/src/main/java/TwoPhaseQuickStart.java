@@ -1,20 +1,14 @@
+import com.mysql.cj.jdbc.MysqlXADataSource;
 import io.coordkit.Coordkit;
 import org.jdbi.v3.core.Jdbi;
-import org.postgresql.ds.PGSimpleDataSource;
 
 public class TwoPhaseQuickStart {
-    static final String NORTH = "jdbc:postgresql://localhost:5433/postgres?user=postgres&password=secret";
-    static final String SOUTH = "jdbc:postgresql://localhost:5434/postgres?user=postgres&password=secret";
-
     public static void main(String[] args) throws InterruptedException {
-        for (String url : new String[] {NORTH, SOUTH}) {
-            Jdbi.create(url).useHandle(db -> db.execute("CREATE TABLE IF NOT EXISTS account AS SELECT 100 balance"));
-        }
-        PGSimpleDataSource log = new PGSimpleDataSource(); // for the transaction log; in an application, your pool
-        log.setUrl(NORTH);
-        try (Coordkit kit = Coordkit.on(log)
-                .set("coordkit.two-phase.databases.north.jdbc-url", NORTH)
-                .set("coordkit.two-phase.databases.south.jdbc-url", SOUTH)
+        MysqlXADataSource north = bank("jdbc:mysql://localhost:3306/north?user=root&password=secret");
+        MysqlXADataSource south = bank("jdbc:mysql://localhost:3306/south?user=root&password=secret");
+        try (Coordkit kit = Coordkit.on(north) // for the transaction log; in an application, your pool
+                .xaDatabase("north", north)
+                .xaDatabase("south", south)
                 .open()) {
             System.out.println(kit.twoPhase().begin("transfer-1").run(tx -> {
                 tx.connection("north").createStatement().execute("UPDATE account SET balance = balance - 70");
@@ -22,10 +16,17 @@ public class TwoPhaseQuickStart {
                 return "moved 70";
             }));
         }
-        System.out.println("North has " + balance(NORTH) + ", south has " + balance(SOUTH));
+        System.out.println("North has " + balance(north) + ", south has " + balance(south));
     }
 
-    static int balance(String url) {
-        return Jdbi.create(url).withHandle(db -> db.select("SELECT balance FROM account").mapTo(int.class).one());
+    static MysqlXADataSource bank(String url) {
+        MysqlXADataSource bank = new MysqlXADataSource();
+        bank.setUrl(url + "&createDatabaseIfNotExist=true&connectTimeout=5000&socketTimeout=30000");
+        Jdbi.create(bank).useHandle(db -> db.execute("CREATE TABLE IF NOT EXISTS account AS SELECT 100 balance"));
+        return bank;
+    }
+
+    static int balance(MysqlXADataSource bank) {
+        return Jdbi.create(bank).withHandle(db -> db.select("SELECT balance FROM account").mapTo(int.class).one());
     }
 }

@@ -16,7 +16,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 
 /**
- * Writes the table of {@code docs/guides/conformance.md}, from the results that full runs of
+ * Writes the table of {@code coord-testkit/CONFORMANCE.md}, from the results that full runs of
  * {@code scripts/conformance} on the oldest and the newest servers have left in {@code target}.
  */
 final class ConformancePage {
@@ -55,7 +55,7 @@ final class ConformancePage {
     /** Runs in the root of the repository. The exit status is 1 if the results are rejected. */
     public static void main(String[] args) throws IOException {
         try {
-            write(Path.of(""), Path.of("target"), Path.of("docs/guides/conformance.md"));
+            write(Path.of(""), Path.of("target"), Path.of("coord-testkit/CONFORMANCE.md"));
         } catch (IllegalStateException rejected) {
             System.err.println(rejected.getMessage());
             System.exit(1);
@@ -113,7 +113,7 @@ final class ConformancePage {
         note(lines, "These servers ran in their official images: ", versions(ConformancePage::isOfficial));
         note(
                 lines,
-                "These servers ran in [stand-in images](../contributors/conformance.md#where-the-servers-come-from),"
+                "These servers ran in [stand-in images](../docs/contributors/conformance.md#where-the-servers-come-from),"
                         + " built from packages of Debian and conda-forge, and not in their official images: ",
                 versions(ConformancePage::isStandIn));
         note(lines, "These ran outside containers: ", versions(server -> !isOfficial(server) && !isStandIn(server)));

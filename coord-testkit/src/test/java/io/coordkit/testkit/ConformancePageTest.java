@@ -26,7 +26,7 @@ class ConformancePageTest {
 
     @BeforeEach
     void passBothRuns() throws IOException {
-        Files.copy(REPOSITORY.resolve("docs/guides/conformance.md"), page());
+        Files.copy(REPOSITORY.resolve("coord-testkit/CONFORMANCE.md"), page());
         ContractDocument document = contracts();
         List<String> lines = new ArrayList<>();
         String group = "";
@@ -72,7 +72,7 @@ class ConformancePageTest {
                 .contains("and not in their official images: Redis 6.2.6.")
                 .contains("outside containers: Java 25.0.1.", "after a stall of the machine: 1.")
                 .doesNotContainPattern("(?m)^[|] \\w+Contract")
-                .contains("## Run it", "## What is not promised");
+                .startsWith("# Results of the conformance suite");
         assertThat(write()).isEqualTo(page);
     }
 

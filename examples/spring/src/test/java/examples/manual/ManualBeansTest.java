@@ -7,6 +7,7 @@ import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.TxnAbortedException;
+import io.grpc.Server;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,6 +46,13 @@ class ManualBeansTest extends SpringTestExample {
                 .isNotEmpty()
                 .doesNotHaveDuplicates()
                 .noneMatch(context::containsBean);
+    }
+
+    @Test
+    void theGrpcServer_offersTheParticipants(@Autowired Server server) {
+        assertThat(server.getServices())
+                .extracting(service -> service.getServiceDescriptor().getName())
+                .contains("coordkit.txn.v1.Participant");
     }
 
     @Test

@@ -33,7 +33,7 @@ import org.redisson.api.RedissonClient;
  *
  * <p>Waiters do not get the lock in the order of their requests. As with every lock that expires, a process can be
  * delayed and not know that it has lost the lock. So check the fencing token where the data is written.
- * {@code docs/how-it-works/redlock.md} explains why the algorithm is correct.
+ * {@code docs/contributors/redlock.md} explains why the algorithm is correct.
  *
  * <p>A node must not be part of a replication with failover, and all clients must use the same nodes. The nodes must
  * allow the command {@code INFO} inside scripts. A user with an access

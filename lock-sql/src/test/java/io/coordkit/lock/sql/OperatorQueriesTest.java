@@ -19,17 +19,18 @@ import java.util.regex.Pattern;
 import org.jdbi.v3.core.Handle;
 import org.junit.jupiter.api.Test;
 
-/** Runs the queries that docs/reference/lock-stores.md gives to operators. */
+/** Runs the queries that the Javadoc of {@link SqlLocks} gives to operators. */
 @CoordkitServers
 class OperatorQueriesTest {
     private static final Pattern QUERY = Pattern.compile("(?s)\n-- [^\n]+\n(SELECT .*?);");
+    private static final Path JAVADOC = Path.of("src/main/java/io/coordkit/lock/sql/SqlLocks.java");
     private static final String NAME = "Z\u00fcrich/\ud83d\udd12";
 
     private record Shown(String name, LocalDateTime since, LocalDateTime expires) {}
 
     @Test
     void eachQuery_showsTheHeldLocksWithNamesAndTimes() throws Exception {
-        List<String> queries = QUERY.matcher(Files.readString(Path.of("../docs/reference/lock-stores.md")))
+        List<String> queries = QUERY.matcher(Files.readString(JAVADOC).replace("\n * ", "\n"))
                 .results()
                 .map(query -> query.group(1))
                 .toList();

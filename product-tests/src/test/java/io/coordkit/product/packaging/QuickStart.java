@@ -1,6 +1,7 @@
 package io.coordkit.product.packaging;
 
 import static io.coordkit.product.packaging.OutsideBuilds.ROOT;
+import static java.util.stream.Collectors.joining;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -24,7 +25,11 @@ record QuickStart(String name, String dependencies, String program, String outpu
                     + ".*?```text\n(.*?)```");
 
     /** The guides name servers at their usual ports, which a test must not use. */
-    private static final Pattern ADDRESS = Pattern.compile("jdbc:postgresql://localhost[^\"]*|localhost:[0-9]+");
+    private static final Pattern ADDRESS =
+            Pattern.compile("jdbc:mysql://localhost:3306/\\w+\\?user=root&password=secret|localhost:[0-9]+");
+
+    /** The JDK's logger prints the time and the source of each entry on a line of its own. */
+    private static final String INFO_LINES = "(?:(?:INFO: .*|.* [0-9]+:[0-9:]+.[AP]M .*)\n)*";
 
     static List<QuickStart> of(String guide) throws IOException {
         return BLOCKS.matcher(Files.readString(ROOT.resolve("docs/guides/" + guide)))
@@ -44,9 +49,16 @@ record QuickStart(String name, String dependencies, String program, String outpu
         return ADDRESS.matcher(program).replaceAll((MatchResult unused) -> Matcher.quoteReplacement(newAddress.get()));
     }
 
-    /** Matches the output line by line. Fencing tokens and Snowflake IDs differ from run to run. */
+    /**
+     * Matches the output line by line. Fencing tokens and Snowflake IDs differ from run to run. The guide may leave out log
+     * lines of the level INFO, but no warning. It may shorten a line.
+     */
     String outputPattern() {
-        return Pattern.quote(output).replaceAll("(?<=token |Event )[0-9]+", "\\\\E[1-9][0-9]*\\\\Q");
+        return output.lines()
+                .map(line -> Pattern.quote(line)
+                        .replaceAll("(?<=token |Event )[0-9]+", "\\\\E[1-9][0-9]*\\\\Q")
+                        .replace("\u2026", "\\E.*\\Q"))
+                .collect(joining("\n" + INFO_LINES, INFO_LINES, "\n" + INFO_LINES));
     }
 
     @Override

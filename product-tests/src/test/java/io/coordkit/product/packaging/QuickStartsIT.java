@@ -25,11 +25,15 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Takes each quick start from its guide, builds it outside the repository with only the dependencies of the guide, and
- * runs it on empty servers. Only the servers' addresses are replaced. One Maven builds all projects.
+ * runs it on empty servers. Only the servers' addresses are replaced, and MariaDB stands in for MySQL. One Maven builds
+ * all projects.
  */
 @Tag("platform")
 class QuickStartsIT {
     private static final List<TestServer> SERVERS = new ArrayList<>();
+
+    /** The JVM's options, and an installed etcd that is older than the guide's. */
+    private static final String FROM_THIS_MACHINE = "(?m)^(NOTE: Picked up|WARNING: etcd at \\S+ has version).*\n";
 
     @TempDir
     private static Path directory;
@@ -65,7 +69,7 @@ class QuickStartsIT {
 
     private static String newServerFor(QuickStart quickStart) {
         if (quickStart.program().contains("jdbc:")) {
-            return Database.POSTGRESQL.createUrl();
+            return Database.MARIADB.createUrl();
         }
         TestServer server = quickStart.program().contains("etcd:") ? EtcdServer.start() : RedisServer.start();
         SERVERS.add(server);
@@ -93,7 +97,7 @@ class QuickStartsIT {
         String classPath = Files.readString(project.resolve("classpath")).strip();
 
         assertThat(OutsideBuilds.run(project, QuickJvm.command("-cp", "target/classes:" + classPath, quickStart.name()))
-                        .replaceAll("(?m)^(NOTE: Picked up|SLF4J).*\n", ""))
+                        .replaceAll(FROM_THIS_MACHINE, ""))
                 .matches(quickStart.outputPattern());
     }
 }

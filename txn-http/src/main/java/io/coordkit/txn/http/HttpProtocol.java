@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Locale;
 import org.jspecify.annotations.Nullable;
 
-/** The names and limits of the protocol. They are described in {@code docs/reference/http-protocol.md}, and never change. */
+/** The names and limits of the protocol. They are described in {@code txn-http/PROTOCOL.md}, and never change. */
 final class HttpProtocol {
     static final String FORMAT = "coordkit-format";
     static final String OPERATION = "coordkit-operation";

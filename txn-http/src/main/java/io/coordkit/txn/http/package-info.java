@@ -1,6 +1,6 @@
 /**
  * The HTTP transport for calls to participants and for outcome queries. {@link io.coordkit.txn.http.TxnHandler} is the
- * server side, and {@link io.coordkit.txn.http.HttpEndpoints} the client side. {@code docs/reference/http-protocol.md}
+ * server side, and {@link io.coordkit.txn.http.HttpEndpoints} the client side. {@code txn-http/PROTOCOL.md}
  * describes the protocol.
  */
 @NullMarked

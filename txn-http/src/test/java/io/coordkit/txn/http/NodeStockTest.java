@@ -72,9 +72,9 @@ class NodeStockTest {
         }
     }
 
-    /** Sends the first request that docs/reference/http-protocol.md shows, with one change. */
+    /** Sends the first request that txn-http/PROTOCOL.md shows, with one change. */
     private static String answer(URI url, String text, String replacement) throws IOException {
-        String page = Files.readString(Path.of("../docs/reference/http-protocol.md"));
+        String page = Files.readString(Path.of("PROTOCOL.md"));
         int begin = page.indexOf("POST /coordkit");
         String request = page.substring(begin, page.indexOf("\n```", begin))
                 .replace("\n\n", "\nhost: stock\nconnection: close\ncontent-length: 8\n\n")

@@ -41,7 +41,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The bytes on the network are those in {@code docs/reference/http-protocol.md}. Participants in other languages depend on them. */
+/** The bytes on the network are those in {@code txn-http/PROTOCOL.md}. Participants in other languages depend on them. */
 class WireFormatTest {
     private static final Set<String> UNSPECIFIED = Set.of("host", "user-agent", "date", "content-length");
 
@@ -94,7 +94,7 @@ class WireFormatTest {
 
     private static List<String> examples() throws IOException {
         return Pattern.compile("(?s)```http\n(.*?)```")
-                .matcher(Files.readString(Path.of("../docs/reference/http-protocol.md")))
+                .matcher(Files.readString(Path.of("PROTOCOL.md")))
                 .results()
                 .map(block -> block.group(1))
                 .toList();

@@ -44,7 +44,7 @@ class DeploysTest {
      *   <li>stranded: no process can run the saga, until its definition is registered again
      *   <li>attention: the saga stops at the signal, and an operator sends the right value
      *   <li>timeout: a signal that nobody sends any more times out, and the saga refunds
-     *   <li>LIMIT: the step reads null. docs/reference/sagas.md states this limit of lenient reading
+     *   <li>LIMIT: the step reads null. The Javadoc of SagaSignal states this limit of lenient reading
      * </ul>
      */
     private static final String TABLE = """

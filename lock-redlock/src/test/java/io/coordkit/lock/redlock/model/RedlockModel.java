@@ -7,7 +7,7 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A model of the protocol in {@code docs/how-it-works/redlock.md} with three nodes and two clients. Time passes in ticks. The model
+ * A model of the protocol in {@code docs/contributors/redlock.md} with three nodes and two clients. Time passes in ticks. The model
  * lists all possible next steps of a state.
  *
  * <p>The network keeps every message forever. It may deliver a message at any time, in any order, several times or
