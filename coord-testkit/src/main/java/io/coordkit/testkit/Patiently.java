@@ -61,6 +61,16 @@ public final class Patiently {
     }
 
     /**
+     * Waits for up to a minute until the condition is true.
+     *
+     * @param what describes the condition, for the message of the exception
+     * @throws TooLate if the condition is not true in time
+     */
+    public static void await(String what, BooleanSupplier condition) {
+        await(what, MAX_WAIT, condition);
+    }
+
+    /**
      * Waits until the condition is true. Checks it at first every 10 ms, and then less often, see {@link #pause}.
      *
      * @param what describes the condition, for the message of the exception

@@ -10,6 +10,7 @@ import io.coordkit.lock.spi.ClientNames;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.ReadWriteBackend;
 import io.coordkit.lock.spi.Renewal;
+import io.coordkit.redis.internal.AcknowledgedCalls;
 import io.coordkit.redis.internal.AcknowledgedCalls.Result;
 import io.coordkit.redis.internal.ArrivalOrder;
 import io.coordkit.redis.internal.RedisConnection;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 
 /** Provides locks that are stored on one Redis server or in a Redis cluster. Thread-safe. */
 final class RedisLockBackend implements LockBackend {
@@ -82,10 +84,19 @@ final class RedisLockBackend implements LockBackend {
         return over(redis, onClose, evictionAllowed, 0);
     }
 
-    /** Checks the Redis servers, then returns a backend that uses this connection. */
     static RedisLockBackend over(RedisConnection redis, Runnable onClose, boolean evictionAllowed, int replicaAcks) {
+        return over(redis, onClose, evictionAllowed, replicaAcks, () -> AcknowledgedCalls.REPLICA_TIMEOUT);
+    }
+
+    /** Checks the Redis servers, then returns a backend that uses this connection. */
+    static RedisLockBackend over(
+            RedisConnection redis,
+            Runnable onClose,
+            boolean evictionAllowed,
+            int replicaAcks,
+            Supplier<Duration> replicaTimeout) {
         RedisServerCheck.require(redis, evictionAllowed);
-        ReplicaAcks acks = new ReplicaAcks(redis, replicaAcks);
+        ReplicaAcks acks = new ReplicaAcks(redis, replicaAcks, replicaTimeout);
         try {
             acks.checkServer();
             return new RedisLockBackend(redis, onClose, acks);

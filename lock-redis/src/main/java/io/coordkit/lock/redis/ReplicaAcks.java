@@ -6,11 +6,13 @@ import io.coordkit.redis.internal.AcknowledgedCalls.Result;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.internal.RedisFailure;
 import io.coordkit.redis.internal.RedisScript;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -29,10 +31,13 @@ final class ReplicaAcks {
     /** The lowest grant that the replicas have missed since they last acknowledged a request. */
     private final AtomicLong firstRefused = new AtomicLong(Long.MAX_VALUE);
 
-    /** @param replicas how many replicas must acknowledge: 0 for none, or {@link AcknowledgedCalls#CONNECTED} */
-    ReplicaAcks(RedisConnection redis, int replicas) {
+    /**
+     * @param replicas how many replicas must acknowledge: 0 for none, or {@link AcknowledgedCalls#CONNECTED}
+     * @param timeout how long the next call waits for the replicas
+     */
+    ReplicaAcks(RedisConnection redis, int replicas, Supplier<Duration> timeout) {
         this.redis = redis;
-        this.calls = replicas == 0 ? null : new AcknowledgedCalls(redis, replicas);
+        this.calls = replicas == 0 ? null : new AcknowledgedCalls(redis, replicas, timeout);
     }
 
     boolean areRequired() {

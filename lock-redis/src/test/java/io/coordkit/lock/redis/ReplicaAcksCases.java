@@ -1,5 +1,6 @@
 package io.coordkit.lock.redis;
 
+import static io.coordkit.testkit.Patiently.await;
 import static java.time.Duration.ofHours;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
@@ -18,6 +19,7 @@ import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.Renewal;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.redis.internal.AcknowledgedCalls;
 import io.coordkit.redis.internal.RedisAddress;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.testkit.Patiently;
@@ -26,10 +28,10 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
@@ -44,12 +46,14 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 abstract class ReplicaAcksCases {
     private static final Duration MAX_WAIT = ofSeconds(30);
     private static final Duration TTL = ofMinutes(10);
-    private static final Duration REPLICA_TIMEOUT = Duration.ofMillis(500);
     private static final String UNACKNOWLEDGED = "0 of 1 required replicas answered within 500 ms";
 
     private final List<AutoCloseable> opened = new ArrayList<>();
     private RedisServer primary;
     private RedisServer replica;
+
+    /** For {@link #backend}. It is long while the replica runs, so that a busy machine does not fail a set-up. */
+    private volatile Duration replicaTimeout = MAX_WAIT;
 
     abstract Application application(RedisAddress address);
 
@@ -88,7 +92,7 @@ abstract class ReplicaAcksCases {
             hold.closeAndWait(MAX_WAIT);
         }
 
-        replica.pause();
+        pauseReplica();
 
         for (Mutex kind : kinds) {
             assertThatThrownBy(kind::tryAcquire).isInstanceOf(LockUnreachableException.class);
@@ -105,7 +109,7 @@ abstract class ReplicaAcksCases {
         Mutex mutex = client.mutex("a").withLease(MAX_WAIT);
         Mutex held = client.mutex("held").withLease(MAX_WAIT);
         held.acquire(MAX_WAIT);
-        replica.pause();
+        pauseReplica();
 
         var waiters = Stream.generate(() -> mutex.acquireAsync(Duration.ofSeconds(2)))
                 .limit(4)
@@ -124,7 +128,7 @@ abstract class ReplicaAcksCases {
         assertThat(replica.command("EXISTS", RedisKeys.of("a").lock())).isEqualTo("1");
         hold.closeAndWait(MAX_WAIT);
 
-        replica.pause();
+        pauseReplica();
         assertThatThrownBy(mutex::tryAcquire).isInstanceOf(LockUnreachableException.class);
 
         primary.command("CLIENT", "KILL", "TYPE", "replica");
@@ -139,7 +143,7 @@ abstract class ReplicaAcksCases {
                         () -> RedisLocks.connect(primary.uri(), RedisLockOptions.DEFAULTS, 1, CoordObserver.NONE))),
                 closing(Patiently.open(
                         () -> RedisLocks.on(application.redis(), RedisLockOptions.DEFAULTS, 1, CoordObserver.NONE))));
-        replica.pause();
+        pauseReplica();
         CompletableFuture<Hold> waiting = clients.get(0).mutex("b").acquireAsync(MAX_WAIT);
 
         for (LockClient locks : clients) {
@@ -148,7 +152,7 @@ abstract class ReplicaAcksCases {
         }
         assertThat(waiting).isNotDone();
 
-        replica.resume();
+        resumeReplica();
         Hold hold = get(waiting);
         assertThat(replica.command("GET", RedisKeys.of("b").lock())).endsWith(" " + (hold.token() >> 10));
     }
@@ -158,12 +162,12 @@ abstract class ReplicaAcksCases {
         RedisLockBackend backend = backend();
         RedisRequest request = (RedisRequest) backend.stand("a", TTL, () -> {});
         String firstId = request.id();
-        replica.pause();
+        pauseReplica();
 
         assertUnacknowledged(() -> get(request.request()));
         assertThat(isTaken("a")).isFalse();
 
-        replica.resume();
+        resumeReplica();
         assertThat(get(request.request())).isInstanceOf(Answer.Granted.class);
         get(backend.abandon(request.keys(), firstId));
         assertThat(isTaken("a")).isTrue();
@@ -175,7 +179,7 @@ abstract class ReplicaAcksCases {
         Candidacy waiter = backend().stand("a", TTL, () -> {});
         assertThat(get(waiter.request())).isInstanceOf(Answer.Pending.class);
         await("the waiter listens", () -> !primary.command("PUBSUB", "CHANNELS").isEmpty());
-        replica.pause();
+        pauseReplica();
 
         get(holder.abandon());
 
@@ -190,13 +194,13 @@ abstract class ReplicaAcksCases {
         RedisLockBackend backend = backend();
         List<Candidacy> held = List.of(granted(backend, "a"), granted(backend, "b"));
         primary.command("DEL", RedisKeys.of("b").lock());
-        replica.pause();
+        pauseReplica();
 
         List<CompletionStage<Renewal>> renewals = backend.renew(held);
 
         assertUnacknowledged(() -> get(renewals.get(0)));
         assertThat(get(renewals.get(1))).isInstanceOf(Renewal.Gone.class);
-        replica.resume();
+        resumeReplica();
         assertThat(get(backend.renew(held).get(0))).isInstanceOf(Renewal.Extended.class);
     }
 
@@ -207,7 +211,7 @@ abstract class ReplicaAcksCases {
                 .mutex("b")
                 .withLease(ofMinutes(1), TTL)
                 .acquire(MAX_WAIT);
-        replica.pause();
+        pauseReplica();
 
         assertUnacknowledged(() -> get(withoutLease.keepFor(ofMinutes(1))));
         assertThatThrownBy(() -> hold.extend(ofHours(1)))
@@ -225,7 +229,7 @@ abstract class ReplicaAcksCases {
     void burstWithAPausedReplica_sharesItsWaits_andDelaysNoRelease() throws Exception {
         RedisLockBackend backend = backend();
         Candidacy held = granted(backend, "held");
-        replica.pause();
+        pauseReplica();
         List<CompletableFuture<Answer>> burst = IntStream.range(0, 200)
                 .mapToObj(i -> backend.stand("a" + i, TTL, () -> {}).request().toCompletableFuture())
                 .toList();
@@ -245,30 +249,26 @@ abstract class ReplicaAcksCases {
         RedisLockBackend backend = backend();
         get(granted(backend, "a").abandon());
         replica.pause();
-        for (boolean inTime = false; !inTime; ) {
-            primary.command("CONFIG", "RESETSTAT");
-            long earliestEnd = System.nanoTime() + REPLICA_TIMEOUT.toNanos();
-            CompletableFuture<Answer> answer =
-                    backend.stand("a", TTL, () -> {}).request().toCompletableFuture();
-            boolean killed = false;
-            while (!killed && !answer.isDone()) { // only once, because further kills would use up the retries
-                killed = killBlockedClient();
-            }
-            // A later kill may have hit the connection after its WAIT.
-            inTime = killed && System.nanoTime() - earliestEnd < 0;
-            assertUnacknowledged(() -> get(answer));
-        }
+        replicaTimeout = ofSeconds(5); // Redisson notices the lost connection only after this time
+        primary.command("CONFIG", "RESETSTAT");
+        CompletionStage<Answer> answer = backend.stand("a", TTL, () -> {}).request();
+        await("the request waits for the replica", () -> blockedClient().isPresent());
+        replicaTimeout = AcknowledgedCalls.REPLICA_TIMEOUT;
+
+        primary.command("CLIENT", "KILL", "ID", blockedClient().orElseThrow());
+
+        assertUnacknowledged(() -> get(answer));
         assertThat(primary.info("cmdstat_evalsha"))
                 .as("two requests, and the release")
                 .startsWith("calls=3,");
     }
 
-    private boolean killBlockedClient() {
+    private Optional<String> blockedClient() {
         return primary.command("CLIENT", "LIST")
                 .lines()
                 .filter(client -> client.contains(" flags=b "))
                 .map(client -> client.substring("id=".length(), client.indexOf(' ')))
-                .anyMatch(id -> primary.command("CLIENT", "KILL", "ID", id).equals("1"));
+                .findFirst();
     }
 
     /** Since Redis 7.2, WAIT succeeds at once after a script that wrote nothing. */
@@ -314,8 +314,19 @@ abstract class ReplicaAcksCases {
     }
 
     private RedisLockBackend backend() {
-        return closing(
-                Patiently.open(() -> RedisLockOpener.open(RedisAddress.parse(primary.uri()), Settings.NONE, false, 1)));
+        RedisConnection redis = RedisConnection.of(
+                closing(application(RedisAddress.parse(primary.uri()))).redis());
+        return closing(Patiently.open(() -> RedisLockBackend.over(redis, () -> {}, false, 1, () -> replicaTimeout)));
+    }
+
+    private void pauseReplica() {
+        replica.pause();
+        replicaTimeout = AcknowledgedCalls.REPLICA_TIMEOUT;
+    }
+
+    private void resumeReplica() {
+        replicaTimeout = MAX_WAIT;
+        replica.resume();
     }
 
     private <T extends AutoCloseable> T closing(T resource) {
@@ -342,9 +353,5 @@ abstract class ReplicaAcksCases {
 
     private static <T> T get(CompletionStage<T> stage) throws Exception {
         return stage.toCompletableFuture().get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
-    }
-
-    private static void await(String what, BooleanSupplier condition) {
-        Patiently.await(what, MAX_WAIT, condition);
     }
 }

@@ -13,6 +13,7 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
@@ -31,7 +32,9 @@ public final class AcknowledgedCalls {
     /** In place of a number of replicas: those that are connected. Each batch counts them, which takes a round trip. */
     public static final int CONNECTED = Integer.MAX_VALUE;
 
-    private static final Duration REPLICA_TIMEOUT = Duration.ofMillis(500);
+    /** How long a batch waits for the replicas, unless a test sets another time. */
+    public static final Duration REPLICA_TIMEOUT = Duration.ofMillis(500);
+
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
     private static final int MOST_PER_BATCH = 1_000;
     /** Enough for a lost connection, a redirect and an unknown script in a row. */
@@ -43,6 +46,7 @@ public final class AcknowledgedCalls {
     private final RedisConnection redis;
     private final DirectAccess access;
     private final int replicas;
+    private final Supplier<Duration> replicaTimeout;
     private final Map<String, Primary> primaries = new ConcurrentHashMap<>();
     private volatile boolean closed;
 
@@ -55,12 +59,14 @@ public final class AcknowledgedCalls {
 
     /**
      * @param replicas how many replicas must acknowledge each script, or {@link #CONNECTED}
+     * @param replicaTimeout how long the next batch waits for the replicas
      * @throws io.coordkit.ConfigurationException if the client library cannot open separate connections
      */
-    public AcknowledgedCalls(RedisConnection redis, int replicas) {
+    public AcknowledgedCalls(RedisConnection redis, int replicas, Supplier<Duration> replicaTimeout) {
         this.redis = redis;
         this.access = redis.direct();
         this.replicas = replicas;
+        this.replicaTimeout = replicaTimeout;
     }
 
     /** Runs a script on the primary that stores the first key. Fails like {@link RedisConnection#eval}. */
@@ -187,12 +193,13 @@ public final class AcknowledgedCalls {
         }
 
         private CompletionStage<?> send(DirectConnection open, List<Call> batch) {
+            Duration timeout = replicaTimeout.get();
             List<CompletableFuture<List<Object>>> replies =
                     batch.stream().map(call -> call.send(open)).toList();
             CompletionStage<Optional<String>> acknowledged = required(open, batch.get(0))
-                    .thenCompose(required -> open.awaitReplicas(required, REPLICA_TIMEOUT)
-                            .thenApply(count -> unacknowledged(count, required)));
-            return SharedTimer.failAfter(DirectConnection.ANSWER_LIMIT, acknowledged.toCompletableFuture())
+                    .thenCompose(required -> open.awaitReplicas(required, timeout)
+                            .thenApply(count -> unacknowledged(count, required, timeout)));
+            return SharedTimer.failAfter(DirectConnection.answerLimit(timeout), acknowledged.toCompletableFuture())
                     .handle((missing, failure) -> {
                         boolean intact = open.isIntact();
                         if (failure != null) { // for example, the server is silent or has become a replica
@@ -271,11 +278,11 @@ public final class AcknowledgedCalls {
         }
     }
 
-    private static Optional<String> unacknowledged(long count, int required) {
+    private static Optional<String> unacknowledged(long count, int required, Duration timeout) {
         return count >= required
                 ? Optional.empty()
-                : Optional.of(count + " of " + required + " required replicas answered within "
-                        + REPLICA_TIMEOUT.toMillis() + " ms");
+                : Optional.of(
+                        count + " of " + required + " required replicas answered within " + timeout.toMillis() + " ms");
     }
 
     private static BackendUnreachableException unreachable(Throwable failure) {

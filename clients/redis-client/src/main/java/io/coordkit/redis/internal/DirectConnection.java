@@ -12,8 +12,13 @@ import java.util.concurrent.CompletionStage;
  */
 public interface DirectConnection {
 
-    /** How long a primary may take to answer, including the time for which it waits for its replicas. */
+    /** How long a primary may take to answer, including the usual time for which it waits for its replicas. */
     Duration ANSWER_LIMIT = Duration.ofSeconds(2);
+
+    /** How long a primary may take to answer if it waits this long for its replicas. */
+    static Duration answerLimit(Duration replicaTimeout) {
+        return ANSWER_LIMIT.minus(AcknowledgedCalls.REPLICA_TIMEOUT).plus(replicaTimeout);
+    }
 
     CompletionStage<List<Object>> eval(ScriptForm form, String script, List<String> keys, List<String> arguments);
 

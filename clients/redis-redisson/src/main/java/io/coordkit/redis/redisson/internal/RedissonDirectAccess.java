@@ -99,24 +99,25 @@ final class RedissonDirectAccess implements DirectAccess {
             List<Object> parameters = new ArrayList<>(List.of(script, keys.size()));
             parameters.addAll(keys);
             parameters.addAll(arguments);
-            return send(form == ScriptForm.TEXT ? eval : evalSha, parameters.toArray());
+            return send(ANSWER_LIMIT, form == ScriptForm.TEXT ? eval : evalSha, parameters.toArray());
         }
 
         @Override
         public void asking() {
-            var unused = send(RedisCommands.ASKING);
+            var unused = send(ANSWER_LIMIT, RedisCommands.ASKING);
         }
 
         @Override
         public CompletionStage<Long> awaitReplicas(int replicas, Duration timeout) {
-            return this.<Number>send(RedisCommands.WAIT, replicas, timeout.toMillis())
+            return this.<Number>send(
+                            DirectConnection.answerLimit(timeout), RedisCommands.WAIT, replicas, timeout.toMillis())
                     .thenApply(Number::longValue);
         }
 
-        private <T> CompletionStage<T> send(RedisCommand<?> command, Object... parameters) {
+        private <T> CompletionStage<T> send(Duration limit, RedisCommand<?> command, Object... parameters) {
             return RedissonConnection.converting(() -> {
                 CompletionStage<T> answer =
-                        connection.async(ANSWER_LIMIT.toMillis(), StringCodec.INSTANCE, command, parameters);
+                        connection.async(limit.toMillis(), StringCodec.INSTANCE, command, parameters);
                 return answer.toCompletableFuture().exceptionallyCompose(RedissonDirectAccess::namingRedirect);
             });
         }
