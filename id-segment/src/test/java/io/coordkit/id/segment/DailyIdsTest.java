@@ -1,5 +1,6 @@
 package io.coordkit.id.segment;
 
+import static io.coordkit.testkit.Patiently.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -65,7 +66,7 @@ class DailyIdsTest {
         now.set(EVENING.plus(Duration.ofMinutes(56)));
         assertThat(orders.next()).isEqualTo(20261125_000002L);
 
-        RunwayTest.await(() -> store.containsKey("order:20261126"));
+        await("the next day's sequence exists", () -> store.containsKey("order:20261126"));
     }
 
     @Test

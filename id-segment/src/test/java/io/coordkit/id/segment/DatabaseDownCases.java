@@ -1,5 +1,6 @@
 package io.coordkit.id.segment;
 
+import static io.coordkit.testkit.Patiently.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -137,12 +138,14 @@ abstract class DatabaseDownCases {
 
     private void awaitFull() throws InterruptedException {
         long issuedSoFar = issued.size();
-        RunwayTest.await(() -> events.stream()
-                        .filter(CoordEvent.IdRangeAllocated.class::isInstance)
-                        .mapToLong(event -> ((CoordEvent.IdRangeAllocated) event).to() - 1)
-                        .max()
-                        .orElse(0)
-                >= issuedSoFar + AHEAD);
+        await(
+                "the event",
+                () -> events.stream()
+                                .filter(CoordEvent.IdRangeAllocated.class::isInstance)
+                                .mapToLong(event -> ((CoordEvent.IdRangeAllocated) event).to() - 1)
+                                .max()
+                                .orElse(0)
+                        >= issuedSoFar + AHEAD);
     }
 
     private void awaitAnswer(IdGenerator ids) throws InterruptedException {

@@ -1,5 +1,6 @@
 package io.coordkit.id.segment;
 
+import static io.coordkit.testkit.Patiently.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,14 +8,12 @@ import io.coordkit.id.IdGenerator;
 import io.coordkit.id.IdUnavailableException;
 import io.coordkit.id.RangeGuarantee;
 import io.coordkit.observe.CoordEvent;
-import io.coordkit.testkit.TooLate;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Phaser;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -61,7 +60,7 @@ class RunwayTest {
     private void runWithRetries(int howLong) throws InterruptedException {
         for (int i = 0; i < howLong * 10; i++) {
             for (int k = 0; k < RATE / 10; k++) {
-                await(() -> answers(ids));
+                await("IDs are issued again", () -> answers(ids));
             }
             nanos.addAndGet(TimeUnit.MILLISECONDS.toNanos(100));
         }
@@ -82,7 +81,7 @@ class RunwayTest {
     void allocatorThatIsDownForTheRunway_hasNoEffect() throws Exception {
         allocator.guarantees.add(RangeGuarantee.SIZED);
         runAtPace(30);
-        await(() -> allocated() - taken() > RUNWAY);
+        await("the runway is fetched", () -> allocated() - taken() > RUNWAY);
         awaitEndOfFetches();
         events.clear();
 
@@ -96,7 +95,7 @@ class RunwayTest {
     void allocatorThatIsDownForLonger_causesErrors_andIdsContinueWhenItIsBack() throws Exception {
         allocator.guarantees.add(RangeGuarantee.SIZED);
         ids = generator(Duration.ofSeconds(1));
-        await(() -> answers(ids));
+        await("IDs are issued again", () -> answers(ids));
         runWithRetries(30);
         allocator.failuresToCome.set(Integer.MAX_VALUE);
 
@@ -105,7 +104,7 @@ class RunwayTest {
                 .hasMessageContainingAll("'order'", "1 s", "the store is down");
 
         allocator.failuresToCome.set(0);
-        await(() -> answers(ids));
+        await("IDs are issued again", () -> answers(ids));
         assertThat(ids.next()).isPositive();
     }
 
@@ -113,7 +112,9 @@ class RunwayTest {
     void allocatorWithRangesOfAFixedSize_isCalledUntilTheMaximumIsKept() throws Exception {
         runAtPace(5);
 
-        await(() -> allocator.nextFrom.get() - taken() >= SegmentSupply.MAX_AHEAD * 100);
+        await(
+                "the most segments are fetched ahead",
+                () -> allocator.nextFrom.get() - taken() >= SegmentSupply.MAX_AHEAD * 100);
         assertThat(allocator.nextFrom.get() - taken()).isLessThanOrEqualTo((SegmentSupply.MAX_AHEAD + 2) * 100);
     }
 
@@ -148,14 +149,6 @@ class RunwayTest {
             return ids.next() > 0;
         } catch (IdUnavailableException e) {
             return false;
-        }
-    }
-
-    static void await(BooleanSupplier condition) throws InterruptedException {
-        long giveUp = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!condition.getAsBoolean()) {
-            TooLate.check(giveUp, "in time");
-            TimeUnit.MILLISECONDS.sleep(2);
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.coordkit.id.segment;
 
+import static io.coordkit.testkit.Patiently.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,7 +19,6 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -57,7 +57,7 @@ class SegmentIdsTest {
         assertThat(allocator.calls).hasValue(1);
 
         take(1);
-        await(() -> allocator.calls.get() == 2);
+        await("a second fetch", () -> allocator.calls.get() == 2);
         take(4);
         assertThat(allocator.calls).hasValue(2);
     }
@@ -66,7 +66,7 @@ class SegmentIdsTest {
     void fillAcrossTheMiddle_startsAFetch() throws Exception {
         ids.fill(new long[8]);
 
-        await(() -> allocator.calls.get() == 2);
+        await("a second fetch", () -> allocator.calls.get() == 2);
     }
 
     @Test
@@ -84,17 +84,17 @@ class SegmentIdsTest {
         allocator.failuresToCome.set(3);
         take(9);
 
-        await(() -> allocator.calls.get() >= 5);
+        await("five fetches", () -> allocator.calls.get() >= 5);
         assertThat(take(3)).containsExactly(11, 12, 13);
     }
 
     @Test
     void callerWithoutIds_isRefusedInTime_withTheAllocatorsReason() throws Exception {
         ids = generator(Duration.ofSeconds(2));
-        await(() -> !refuses(ids));
+        await("IDs are issued again", () -> !refuses(ids));
         allocator.failuresToCome.set(Integer.MAX_VALUE);
         take(9);
-        await(() -> allocator.calls.get() >= 3);
+        await("a third fetch", () -> allocator.calls.get() >= 3);
         events.clear();
 
         assertThatThrownBy(ids::next)
@@ -110,7 +110,7 @@ class SegmentIdsTest {
         allocator.gate.drainPermits();
         List<CompletableFuture<Long>> callers =
                 Stream.generate(() -> async(ids::next)).limit(8).toList();
-        await(() -> allocator.gate.hasQueuedThreads());
+        await("a fetch waits", () -> allocator.gate.hasQueuedThreads());
         assertThat(allocator.gate.getQueueLength()).isEqualTo(1);
 
         allocator.gate.release(1000);
@@ -134,7 +134,7 @@ class SegmentIdsTest {
     void close_refusesWaitingCallers_andLeavesTheAllocatorOpen() throws Exception {
         allocator.gate.drainPermits();
         CompletableFuture<Long> caller = async(ids::next);
-        await(() -> allocator.gate.hasQueuedThreads());
+        await("a fetch waits", () -> allocator.gate.hasQueuedThreads());
 
         CompletableFuture<Void> closing = CompletableFuture.runAsync(ids::close, threads);
 
@@ -186,7 +186,7 @@ class SegmentIdsTest {
     @Test
     void close_returnsUnusedIds_theNewestFirst() throws Exception {
         take(6);
-        await(() -> allocator.calls.get() == 2);
+        await("a second fetch", () -> allocator.calls.get() == 2);
 
         long closingSince = System.nanoTime();
         ids.close();
@@ -222,11 +222,11 @@ class SegmentIdsTest {
         take(5);
         allocator.gate.drainPermits();
         take(1);
-        await(() -> allocator.gate.hasQueuedThreads());
+        await("a fetch waits", () -> allocator.gate.hasQueuedThreads());
 
         long closingSince = System.nanoTime();
         CompletableFuture<Void> closing = CompletableFuture.runAsync(ids::close, threads);
-        await(() -> refuses(ids));
+        await("IDs are refused", () -> refuses(ids));
         allocator.gate.release(1000);
         closing.get(60, TimeUnit.SECONDS);
         requireInTime(closingSince);
@@ -280,13 +280,5 @@ class SegmentIdsTest {
                 .filter(CoordEvent.IdStalled.class::isInstance)
                 .map(CoordEvent.IdStalled.class::cast)
                 .toList();
-    }
-
-    private static void await(BooleanSupplier condition) throws InterruptedException {
-        long giveUp = System.nanoTime() + TimeUnit.SECONDS.toNanos(60);
-        while (!condition.getAsBoolean()) {
-            TooLate.check(giveUp, "in time");
-            TimeUnit.MILLISECONDS.sleep(2);
-        }
     }
 }

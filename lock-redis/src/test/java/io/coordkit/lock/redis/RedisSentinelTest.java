@@ -1,5 +1,6 @@
 package io.coordkit.lock.redis;
 
+import static io.coordkit.testkit.Patiently.await;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.Test;
 
 /** A primary is killed by kill -9, and the sentinels promote a replica. */
@@ -45,7 +45,7 @@ class RedisSentinelTest {
             CompletableFuture<Hold> waiting = others.mutex("expiring").acquireAsync(MAX_WAIT);
             assertThat(Patiently.tryAcquire(others.mutex("expiring"), ofMillis(500)))
                     .isEmpty();
-            await("the replicas have it", () -> replicas.stream().allMatch(replica -> has(replica, "kept")));
+            await("the replicas have it", MAX_WAIT, () -> replicas.stream().allMatch(replica -> has(replica, "kept")));
 
             replicas.forEach(RedisServer::pause);
             first.command("CLIENT", "KILL", "TYPE", "replica"); // otherwise the writes wait in the replicas' sockets
@@ -73,9 +73,11 @@ class RedisSentinelTest {
             }
             await(
                     "the lock that was on the replica needs a renewal",
+                    MAX_WAIT,
                     () -> kept.remaining().compareTo(RENEWED) < 0);
             await(
                     "the lock that was on the replica is renewed there",
+                    MAX_WAIT,
                     () -> kept.remaining().compareTo(RENEWED) > 0);
             kept.check();
             assertThat(others.mutex("kept").tryAcquire()).isEmpty();
@@ -89,9 +91,5 @@ class RedisSentinelTest {
     private static LockClient connect(Servers servers, Duration ttl) {
         return RedisLocks.connect(
                 servers.redisSentinels().uri(), LockOptions.DEFAULTS.withTtl(ttl), CoordObserver.NONE);
-    }
-
-    private static void await(String what, BooleanSupplier condition) {
-        Patiently.await(what, MAX_WAIT, condition);
     }
 }

@@ -4,6 +4,7 @@ import io.coordkit.config.Settings;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.LockBackend;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.ZooKeeperServer;
 import io.coordkit.zookeeper.internal.ZooKeeperAddress;
 import java.time.Duration;
@@ -36,7 +37,7 @@ class FirstRequestsTest {
                         .toList();
                 CompletableFuture.allOf(ended.toArray(CompletableFuture<?>[]::new))
                         .join();
-                Nodes.await(
+                Patiently.await(
                         "all queues are deleted",
                         () -> ZooKeeperResidue.nodes(admin).isEmpty());
                 admin.delete().deletingChildrenIfNeeded().forPath("/coordkit");
@@ -55,7 +56,7 @@ class FirstRequestsTest {
                 var unused = request.request();
             }
             server.resume();
-            Nodes.await(
+            Patiently.await(
                     "the lock is granted",
                     () -> request.request()
                                     .toCompletableFuture()

@@ -4,7 +4,6 @@ import io.coordkit.testkit.TooLate;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.apache.curator.framework.CuratorFramework;
 import org.apache.curator.framework.CuratorFrameworkFactory;
@@ -70,15 +69,6 @@ final class Nodes {
             curator.delete().forPath(path);
         } catch (Exception e) {
             throw new IllegalStateException(e);
-        }
-    }
-
-    /** Waits until the condition is true. */
-    static void await(String what, BooleanSupplier condition) throws InterruptedException {
-        long deadline = System.nanoTime() + MAX_WAIT.toNanos();
-        while (!condition.getAsBoolean()) {
-            TooLate.check(deadline, what);
-            TimeUnit.MILLISECONDS.sleep(20);
         }
     }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.coordkit.config.Settings;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.LockBackend;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.ZooKeeperServer;
 import io.coordkit.zookeeper.internal.ZooKeeperAddress;
 import java.time.Duration;
@@ -28,7 +29,7 @@ class OverdueEntriesTest {
             acquire(backend, "long", SESSION);
             for (String name : new String[] {"short:1", "short:2"}) {
                 acquire(backend, name, SHORT);
-                Nodes.await(
+                Patiently.await(
                         "the entry is deleted", () -> Nodes.queue(admin, name).isEmpty());
             }
             assertThat(Nodes.queue(admin, "long")).hasSize(1);

@@ -11,6 +11,7 @@ import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.Locks;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.ZooKeeperServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -104,7 +105,7 @@ class ZooKeeperAccountsTest {
             String queue = "/first" + ZooKeeperPaths.queue("held");
             String node = queue + "/" + Nodes.children(operator, queue).get(0);
             ACL admitted = only("shop:new").get(0);
-            Nodes.await("the new password is admitted", () -> rights(node).contains(admitted));
+            Patiently.await("the new password is admitted", () -> rights(node).contains(admitted));
             assertThat(rights("/first")).contains(admitted);
             proxy.resetConnections();
             rotating.mutex("later").acquire(MAX_WAIT);

@@ -11,6 +11,7 @@ import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.Renewal;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.testkit.server.TcpProxy;
 import java.time.Duration;
@@ -85,7 +86,7 @@ class ZooKeeperLeaseTest {
     void leaseThatIsOver_isNotRevived_althoughItsNodeExists() throws Exception {
         answer(holder.keepFor(ofMillis(1)));
         long end = System.nanoTime() + ofMillis(5).toNanos();
-        Nodes.await("the lease is over", () -> System.nanoTime() - end > 0);
+        Patiently.await("the lease is over", () -> System.nanoTime() - end > 0);
         assertThat(answer(holder.keepFor(ofHours(1)))).isInstanceOf(Renewal.Gone.class);
         assertThat(answer(admin.inspect(name))).isEmpty();
     }
@@ -141,7 +142,7 @@ class ZooKeeperLeaseTest {
         permit(Perms.ALL & ~Perms.DELETE);
         assertThat(holder.abandon()).failsWithin(TTL);
         permit(Perms.ALL);
-        Nodes.await("the lock is free", () -> Nodes.queue(curator, name).isEmpty());
+        Patiently.await("the lock is free", () -> Nodes.queue(curator, name).isEmpty());
     }
 
     @Test
@@ -182,7 +183,7 @@ class ZooKeeperLeaseTest {
     }
 
     private static void await(String what, Callable<Boolean> condition) throws InterruptedException {
-        Nodes.await(what, () -> {
+        Patiently.await(what, () -> {
             try {
                 return condition.call();
             } catch (ExecutionException notYet) {

@@ -15,6 +15,7 @@ import io.coordkit.lock.LockGuarantee;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.FreePort;
 import io.coordkit.testkit.server.ZooKeeperServer;
 import java.nio.charset.StandardCharsets;
@@ -60,7 +61,7 @@ class ZooKeeperLocksTest {
         locks.mutex("mine").acquire(MAX_WAIT);
         assertThat(Nodes.queue(admin, "mine")).hasSize(1);
         locks.close();
-        Nodes.await("the node is gone", () -> Nodes.queue(admin, "mine").isEmpty());
+        Patiently.await("the node is gone", () -> Nodes.queue(admin, "mine").isEmpty());
         assertThat(admin.getZookeeperClient().isConnected()).isTrue();
     }
 
@@ -124,7 +125,7 @@ class ZooKeeperLocksTest {
                     assertThat(others.mutex(hold.name()).tryAcquire()).isEmpty();
                 }
             }
-            Nodes.await(
+            Patiently.await(
                     "the queues are gone",
                     () -> Nodes.children(admin, "/a/chroot/coordkit/lock-v1").isEmpty());
             locks.mutex("order:0").acquire(MAX_WAIT).close();
@@ -139,10 +140,10 @@ class ZooKeeperLocksTest {
             for (int i = 0; i < 300; i++) {
                 assertThat(others.mutex(held.name()).tryAcquire()).isEmpty();
             }
-            Nodes.await(
+            Patiently.await(
                     "the entries of the attempts are deleted",
                     () -> Nodes.queue(admin, held.name()).size() == 1);
-            Nodes.await(
+            Patiently.await(
                     "one watch is left", () -> server.command("wchs").lines().anyMatch("Total watches:1"::equals));
         }
     }
@@ -155,10 +156,10 @@ class ZooKeeperLocksTest {
                     job.mutex(name).withLease(ofSeconds(1), ofSeconds(100)).acquire(MAX_WAIT);
                 }
             }
-            Nodes.await(
+            Patiently.await(
                     "it is not listed",
                     () -> answer(() -> locks.admin().list("daily:1", 1)).isEmpty());
-            Nodes.await(
+            Patiently.await(
                     "it is free",
                     () -> answer(() -> locks.admin().inspect("daily:2")).isEmpty());
             assertThat(Nodes.queue(admin, "daily:1")).isEmpty();
@@ -194,9 +195,9 @@ class ZooKeeperLocksTest {
                 LockClient third = ZooKeeperLocks.connect(uri())) {
             Hold held = first.mutex("line").acquire(MAX_WAIT);
             CompletableFuture<Hold> next = second.mutex("line").acquireAsync(MAX_WAIT);
-            Nodes.await("the second waits", () -> Nodes.queue(admin, "line").size() == 2);
+            Patiently.await("the second waits", () -> Nodes.queue(admin, "line").size() == 2);
             CompletableFuture<Hold> last = third.mutex("line").acquireAsync(MAX_WAIT);
-            Nodes.await("the third waits", () -> Nodes.queue(admin, "line").size() == 3);
+            Patiently.await("the third waits", () -> Nodes.queue(admin, "line").size() == 3);
             held.close();
             Hold now = next.get(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
             assertThat(now.token()).isGreaterThan(held.token());

@@ -10,6 +10,7 @@ import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.ReadWriteBackend.Access;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.TcpProxy;
 import io.coordkit.testkit.server.ZooKeeperServer;
 import io.coordkit.zookeeper.internal.ZooKeeperAddress;
@@ -85,7 +86,7 @@ class ZooKeeperLostReplyTest {
             createWithLostReply(mine, "given up");
             var unused = mine.abandon();
             proxy.resetConnections();
-            Nodes.await("it is gone", () -> Nodes.queue(admin, "given up").isEmpty());
+            Patiently.await("it is gone", () -> Nodes.queue(admin, "given up").isEmpty());
             answer(mine.abandon());
             Candidacy next = backend.stand("given up", SESSION, () -> {});
             assertThat(withRetries(next)).isInstanceOf(Answer.Granted.class);
@@ -99,14 +100,14 @@ class ZooKeeperLostReplyTest {
             Candidacy mine = requestInExistingQueue(backend, "twins");
             createWithLostReply(mine, "twins");
             proxy.resetConnections();
-            Nodes.await("it is granted", () -> {
+            Patiently.await("it is granted", () -> {
                 try {
                     return withRetries(mine) instanceof Answer.Granted;
                 } catch (Exception e) {
                     throw new IllegalStateException(e);
                 }
             });
-            Nodes.await("one is left", () -> Nodes.queue(admin, "twins").size() == 1);
+            Patiently.await("one is left", () -> Nodes.queue(admin, "twins").size() == 1);
             answer(mine.abandon());
             assertThat(Nodes.queue(admin, "twins")).isEmpty();
         }
@@ -177,13 +178,13 @@ class ZooKeeperLostReplyTest {
     private String createWithLostReply(Candidacy request, String name) throws Exception {
         proxy.loseReplies();
         var unused = request.request();
-        Nodes.await("the node is there", () -> Nodes.queue(admin, name).size() == 1);
+        Patiently.await("the node is there", () -> Nodes.queue(admin, name).size() == 1);
         return Nodes.queue(admin, name).get(0);
     }
 
     private static Answer withRetries(Candidacy request) throws Exception {
         Answer[] given = new Answer[1];
-        Nodes.await("an answer", () -> {
+        Patiently.await("an answer", () -> {
             try {
                 given[0] = answer(request.request());
                 return true;

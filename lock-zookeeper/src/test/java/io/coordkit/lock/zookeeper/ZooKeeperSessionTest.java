@@ -7,6 +7,7 @@ import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.QuickJvm;
 import io.coordkit.testkit.server.ZooKeeperServer;
 import java.io.BufferedReader;
@@ -55,7 +56,7 @@ class ZooKeeperSessionTest {
             Hold held = locks.mutex("expiring").acquire(MAX_WAIT);
             Hold busy = others.mutex("waited for").acquire(MAX_WAIT);
             CompletableFuture<Hold> waiting = locks.mutex("waited for").acquireAsync(MAX_WAIT);
-            Nodes.await("it waits", () -> Nodes.queue(admin, "waited for").size() == 2);
+            Patiently.await("it waits", () -> Nodes.queue(admin, "waited for").size() == 2);
             CountDownLatch lost = new CountDownLatch(1);
             held.onLost(lost::countDown);
 
@@ -110,11 +111,11 @@ class ZooKeeperSessionTest {
         locks.mutex("threads").acquire(MAX_WAIT).close();
         int during = clientThreads();
         locks.close();
-        Nodes.await("its threads have ended", () -> clientThreads() < during);
+        Patiently.await("its threads have ended", () -> clientThreads() < during);
         try (LockClient others = ZooKeeperLocks.connect(uri())) {
             assertThat(others.mutex("threads").tryAcquire()).isPresent();
         }
-        Nodes.await("no timer is left", () -> threads("coordkit-") == 0);
+        Patiently.await("no timer is left", () -> threads("coordkit-") == 0);
     }
 
     private static int clientThreads() {

@@ -1,10 +1,10 @@
 package io.coordkit.txn.twophase;
 
+import static io.coordkit.testkit.Patiently.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mysql.cj.jdbc.MysqlXADataSource;
-import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.MariaDbServer;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TwoPhase;
@@ -23,7 +23,6 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -125,10 +124,6 @@ class SilentStartTest {
                 return statement.executeUpdate("INSERT INTO " + table + " VALUES ('" + gid + "')");
             }
         });
-    }
-
-    private static void await(String what, BooleanSupplier condition) {
-        Patiently.await(what, MAX_WAIT, condition);
     }
 
     @Test

@@ -1,11 +1,11 @@
 package io.coordkit.txn.grpc;
 
+import static io.coordkit.testkit.Patiently.await;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.core.SqlTxnLog;
@@ -28,7 +28,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Test;
@@ -167,9 +166,5 @@ class GrpcInquiryTest {
             StockServer.drop(logDatabase);
             StockServer.drop(stockDatabase);
         }
-    }
-
-    private static void await(String what, BooleanSupplier condition) {
-        Patiently.await(what, ofSeconds(30), condition);
     }
 }

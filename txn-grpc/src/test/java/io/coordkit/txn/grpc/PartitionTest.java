@@ -1,8 +1,8 @@
 package io.coordkit.txn.grpc;
 
+import static io.coordkit.testkit.Patiently.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.TcpProxy;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TwoPhase;
@@ -30,7 +30,6 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.function.UnaryOperator;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jdbi.v3.core.Jdbi;
@@ -49,6 +48,7 @@ import org.junit.jupiter.api.Timeout;
  */
 @Timeout(300)
 @Tag("slow")
+@Tag("extended")
 class PartitionTest {
     private static final Duration MAX_WAIT = Duration.ofSeconds(90);
     private static final Duration ALONE = Duration.ofSeconds(2);
@@ -205,16 +205,15 @@ class PartitionTest {
             assertThat(attempt).as("transfers until the cut").isLessThan(ATTEMPTS);
             gid = "transfer-" + attempt;
             Outcome<String> outcome = transfer(gid, TIMEOUT, 10, kind);
-            await("the cut, or the end", () -> far.isCut || standing().state().isFinished());
+            await(
+                    "the cut, or the end",
+                    MAX_WAIT,
+                    () -> far.isCut || standing().state().isFinished());
             if (far.isCut) {
                 near.questions.mend();
                 return outcome;
             }
         }
-    }
-
-    private static void await(String what, BooleanSupplier condition) {
-        Patiently.await(what, MAX_WAIT, condition);
     }
 
     private TxnStatus standing() {
@@ -238,20 +237,20 @@ class PartitionTest {
         assertThat(far.amount()).isEqualTo(100);
         assertThat(far.isLocked()).as("the price: it waits for its outcome").isTrue();
         far.mend();
-        await("it has heard", () -> !far.isLocked());
+        await("it has heard", MAX_WAIT, () -> !far.isLocked());
         assertThat(near.amount() + far.amount()).isEqualTo(200);
-        await("nothing is left", () -> standing().state() == TxnState.ABORTED);
+        await("nothing is left", MAX_WAIT, () -> standing().state() == TxnState.ABORTED);
     }
 
     @Test
     void threePhaseCommit_freesWhatIsCutOffWithItsVote_andIsConsistent() throws Exception {
         assertThat(transferCutAfter(Operation.CAN_COMMIT, TwoPhaseCall::threePhase))
                 .isInstanceOf(Outcome.Aborted.class);
-        await("it has ended by itself", () -> !far.isLocked());
+        await("it has ended by itself", MAX_WAIT, () -> !far.isLocked());
         assertThat(near.amount()).isEqualTo(100);
         assertThat(far.amount()).as("it has not heard that all had voted yes").isEqualTo(100);
         far.mend();
-        await("nothing is left", () -> standing().state() == TxnState.ABORTED);
+        await("nothing is left", MAX_WAIT, () -> standing().state() == TxnState.ABORTED);
         assertThat(coordinator.admin().needingAttention(10)).isEmpty();
     }
 
@@ -259,7 +258,7 @@ class PartitionTest {
     void threePhaseCommit_freesWhatIsCutOff_andDiverges_andSaysSo() throws Exception {
         assertThat(transferCutAfter(Operation.PRE_COMMIT, TwoPhaseCall::threePhase))
                 .isInstanceOf(Outcome.Aborted.class);
-        await("it has ended by itself", () -> !far.isLocked());
+        await("it has ended by itself", MAX_WAIT, () -> !far.isLocked());
         assertThat(near.amount()).as("as it was decided").isEqualTo(100);
         assertThat(far.amount()).as("all had voted yes").isEqualTo(110);
         assertThat(coordinator.admin().needingAttention(10)).isEmpty();
@@ -267,6 +266,7 @@ class PartitionTest {
         far.mend();
         await(
                 "it needs attention",
+                MAX_WAIT,
                 () -> !coordinator.admin().needingAttention(10).isEmpty());
         assertThat(coordinator.admin().needingAttention(10).get(0).toString()).contains("HEURISTIC", "far");
         assertThat(far.participant.endedAlone(10)).singleElement().matches(LoneEnding::isContradicted);

@@ -1,5 +1,6 @@
 package io.coordkit.txn.grpc;
 
+import static io.coordkit.testkit.Patiently.await;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -7,7 +8,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
 import io.coordkit.config.Settings;
-import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TxnState;
@@ -29,7 +29,6 @@ import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,6 +36,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("extended")
 class TccOverGrpcTest {
     private final JdbcConnectionPool logDatabase = StockServer.database();
     private final StockServer near = new StockServer(10);
@@ -252,9 +252,5 @@ class TccOverGrpcTest {
                 () -> tcc.outcome(gid).filter(status -> status.state() == state).isPresent());
         assertThat(near.stock.ledger()).isEqualTo(nearLedger);
         assertThat(far.stock.ledger()).isEqualTo(farLedger);
-    }
-
-    private static void await(String what, BooleanSupplier condition) {
-        Patiently.await(what, ofSeconds(30), condition);
     }
 }

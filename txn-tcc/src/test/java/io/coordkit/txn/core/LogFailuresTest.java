@@ -1,10 +1,10 @@
 package io.coordkit.txn.core;
 
+import static io.coordkit.testkit.Patiently.await;
 import static java.time.Duration.ofMillis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.BackendUnreachableException;
-import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TxnStatus;
@@ -26,7 +26,6 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -39,7 +38,6 @@ import org.junit.jupiter.params.provider.EnumSource;
 class LogFailuresTest {
     private static final long SEGMENT_BYTES = 700;
     private static final int TRANSACTIONS = 4;
-    private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
     private final Set<String> confirmed = ConcurrentHashMap.newKeySet();
     private final Set<String> cancelled = ConcurrentHashMap.newKeySet();
@@ -78,10 +76,6 @@ class LogFailuresTest {
         });
         told.put(gid, outcome);
         return outcome;
-    }
-
-    private static void await(String what, BooleanSupplier condition) {
-        Patiently.await(what, MAX_WAIT, condition);
     }
 
     private static void awaitFinished(Tcc tcc, String gid) {

@@ -1,11 +1,11 @@
 package io.coordkit.txn.tcc;
 
+import static io.coordkit.testkit.Patiently.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.sql.JdbcUrl;
 import io.coordkit.testkit.ChildJvm;
-import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TestSize;
 import io.coordkit.testkit.server.SqlServer;
 import io.coordkit.testkit.server.TcpProxy;
@@ -32,7 +32,6 @@ import java.util.Random;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import org.jdbi.v3.core.Jdbi;
 import org.jdbi.v3.core.JdbiException;
 import org.junit.jupiter.api.AfterEach;
@@ -217,7 +216,10 @@ abstract class BankCases {
 
     private void noMoneyComesOrGoes(Duration time) throws Exception {
         Random random = new Random(TestSize.seed(getClass()));
-        await("both are at work", () -> tellers.stream().allMatch(teller -> answers(teller, "Committed") > 20));
+        await(
+                "both are at work",
+                MAX_WAIT,
+                () -> tellers.stream().allMatch(teller -> answers(teller, "Committed") > 20));
         Duration slowest = Duration.ZERO;
         // For that long, and until each fault has occurred.
         for (long round = 0; round < time.dividedBy(ROUND) || !faults.keySet().equals(possible()); round++) {
@@ -247,10 +249,6 @@ abstract class BankCases {
         return teller.lines().stream()
                 .filter(line -> line.endsWith(" " + outcome))
                 .count();
-    }
-
-    private static void await(String what, BooleanSupplier condition) {
-        Patiently.await(what, MAX_WAIT, condition);
     }
 
     /** Causes one fault after the other for that long, and checks the visible data in between. */
@@ -330,8 +328,8 @@ abstract class BankCases {
     private Duration rest() {
         long began = System.nanoTime();
         tellers.forEach(Teller::rest);
-        await("both rest", () -> tellers.stream().allMatch(Teller::rests));
-        await("everything has ended", this::isSettled);
+        await("both rest", MAX_WAIT, () -> tellers.stream().allMatch(Teller::rests));
+        await("everything has ended", MAX_WAIT, this::isSettled);
         return Duration.ofNanos(System.nanoTime() - began);
     }
 

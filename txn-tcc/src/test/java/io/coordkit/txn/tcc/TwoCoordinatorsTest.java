@@ -1,10 +1,10 @@
 package io.coordkit.txn.tcc;
 
+import static io.coordkit.testkit.Patiently.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.testkit.ChildJvm;
-import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.MariaDbServer;
 import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.spi.TxnLog;
@@ -16,15 +16,16 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two processes, each with a coordinator, share one log and two banks on one MariaDB. */
+@Tag("extended")
 class TwoCoordinatorsTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(2);
     private static final int TRANSFERS = 40;
@@ -76,7 +77,7 @@ class TwoCoordinatorsTest {
         rightAccounts = new BankAccounts(Jdbi.create(rightPool), 0);
         first = child("first", left, right);
         second = child("second", left, right);
-        await("both are at work", () -> answered(first) >= TRANSFERS && answered(second) >= TRANSFERS);
+        await("both are at work", MAX_WAIT, () -> answered(first) >= TRANSFERS && answered(second) >= TRANSFERS);
     }
 
     private Child child(String name, String left, String right) {
@@ -98,10 +99,6 @@ class TwoCoordinatorsTest {
 
     private static long answered(Child child) {
         return child.lines().stream().filter(line -> line.contains(" ")).count();
-    }
-
-    private static void await(String what, BooleanSupplier condition) {
-        Patiently.await(what, MAX_WAIT, condition);
     }
 
     /** The states of the first process's branches in one bank, by gid. */
@@ -138,24 +135,24 @@ class TwoCoordinatorsTest {
     void whenOneIsPausedPastItsLease_itChangesNothingOfWhatTheOtherSettled_andWhenItIsKilled_theOtherFinishesTheRest()
             throws Exception {
         first.process().pause();
-        await("the second has finished it", this::isSettled);
+        await("the second has finished it", MAX_WAIT, this::isSettled);
         Map<String, Integer> left = branches(leftAccounts);
         Map<String, Integer> right = branches(rightAccounts);
         long before = answered(first);
         first.process().resume();
-        await("the first continues", () -> answered(first) > before + TRANSFERS);
+        await("the first continues", MAX_WAIT, () -> answered(first) > before + TRANSFERS);
         assertThat(branches(leftAccounts)).containsAllEntriesOf(left);
         assertThat(branches(rightAccounts)).containsAllEntriesOf(right);
 
         first.process().kill9();
         long killed = System.nanoTime();
-        await("the second has finished the rest", this::isSettled);
+        await("the second has finished the rest", MAX_WAIT, this::isSettled);
         System.out.printf(
                 "Killed: settled by the other after %d ms, with leases of %d ms%n",
                 (System.nanoTime() - killed) / 1_000_000, BankProcess.LEASE.toMillis());
         assertNothingIsHalfDone();
         long others = answered(second);
-        await("the second continues", () -> answered(second) > others + TRANSFERS);
+        await("the second continues", MAX_WAIT, () -> answered(second) > others + TRANSFERS);
         assertBalanced();
     }
 
@@ -175,6 +172,7 @@ class TwoCoordinatorsTest {
             assertThat(third).isNotNull();
             await(
                     "everything is settled",
+                    MAX_WAIT,
                     () -> leftBank.reservations(1).isEmpty()
                             && rightBank.reservations(1).isEmpty()
                             && log.unfinished(1).isEmpty());

@@ -1,5 +1,6 @@
 package io.coordkit.id.redis;
 
+import static io.coordkit.testkit.Patiently.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -18,7 +19,6 @@ import io.coordkit.observe.CoordEvent;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TestSize;
-import io.coordkit.testkit.TooLate;
 import io.coordkit.testkit.server.FreePort;
 import io.coordkit.testkit.server.RedisServer;
 import java.nio.file.Path;
@@ -33,9 +33,9 @@ import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -43,6 +43,7 @@ import org.redisson.api.RMap;
 import org.redisson.api.RedissonClient;
 import org.redisson.client.codec.StringCodec;
 
+@Tag("extended")
 class RedisWorkersTest {
     private static final int ALL = TestSize.of(64, 1_024);
     private static final Duration MAX_WAIT = Duration.ofMinutes(5);
@@ -151,7 +152,7 @@ class RedisWorkersTest {
             server.restart();
             putBack(server, old);
             List<WorkerWindow> renewed = new ArrayList<>();
-            await(() -> renew(zombie, renewed), "a renewal");
+            await("a renewal", MAX_WAIT, () -> renew(zombie, renewed));
 
             // Ids contain times from the later one of these two.
             WorkerWindow first = renewed.get(0);
@@ -192,15 +193,13 @@ class RedisWorkersTest {
 
     private static WorkerLease acquire(WorkerLeaseSource source, Duration window) throws InterruptedException {
         ConcurrentLinkedQueue<WorkerLease> leases = new ConcurrentLinkedQueue<>();
-        await(
-                () -> {
-                    try {
-                        return leases.add(source.acquire("order", 1, window));
-                    } catch (IdUnavailableException notYet) {
-                        return false;
-                    }
-                },
-                "a lease");
+        await("a lease", MAX_WAIT, () -> {
+            try {
+                return leases.add(source.acquire("order", 1, window));
+            } catch (IdUnavailableException notYet) {
+                return false;
+            }
+        });
         return leases.remove();
     }
 
@@ -236,13 +235,5 @@ class RedisWorkersTest {
         assertThatThrownBy(() -> RedisIds.workers("http://localhost"))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContainingAll("redis://", "'http'");
-    }
-
-    private static void await(BooleanSupplier condition, String what) throws InterruptedException {
-        long giveUp = System.nanoTime() + MAX_WAIT.toNanos();
-        while (!condition.getAsBoolean()) {
-            TooLate.check(giveUp, "time to wait for %s", what);
-            Thread.sleep(100);
-        }
     }
 }

@@ -1,5 +1,6 @@
 package io.coordkit.id.sql;
 
+import static io.coordkit.testkit.Patiently.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.id.IdUnavailableException;
@@ -11,7 +12,6 @@ import io.coordkit.id.spi.WorkerRecords.Entry;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.Crowd;
-import io.coordkit.testkit.TooLate;
 import io.coordkit.testkit.server.MariaDbServer;
 import io.coordkit.testkit.server.UrlDataSource;
 import java.io.BufferedInputStream;
@@ -28,7 +28,6 @@ import java.util.Optional;
 import java.util.Properties;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -43,6 +42,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code make soak}, they issue 10^9 ids, and are killed 1,000 times. {@code -Dcoordkit.soak.ids} and
  * {@code -Dcoordkit.soak.kills} set other numbers.
  */
+@Tag("extended")
 class SnowflakeProcessesTest {
     private static final Duration WINDOW = Duration.ofSeconds(1);
     private static final Duration MAX_WAIT = Duration.ofMinutes(2);
@@ -77,11 +77,12 @@ class SnowflakeProcessesTest {
         Path output = directory.resolve("ids");
         try (ChildJvm child = writer(url, output);
                 WorkerLeaseSource source = SqlWorkerLeases.connect(url, new Properties())) {
-            await(() -> size(output) > SOME_BYTES, "ids of the child");
+            await("ids of the child", MAX_WAIT, () -> size(output) > SOME_BYTES);
             child.pause();
             await(
-                    () -> table.readAll("zombie", WINDOW).entries().stream().noneMatch(entry -> entry.taken()),
-                    "the end of its lease");
+                    "the end of its lease",
+                    MAX_WAIT,
+                    () -> table.readAll("zombie", WINDOW).entries().stream().noneMatch(entry -> entry.taken()));
             Entry given = table.readAll("zombie", WINDOW).entries().get(0);
             SnowflakeOptions options =
                     SnowflakeOptions.DEFAULTS.withWindow(WINDOW).withPatience(Duration.ofMinutes(1));
@@ -91,7 +92,7 @@ class SnowflakeProcessesTest {
                 long written = size(output);
                 child.resume();
                 issue(taker, audit, 10_000);
-                await(() -> size(output) > written + SOME_BYTES, "further ids of the child");
+                await("further ids of the child", MAX_WAIT, () -> size(output) > written + SOME_BYTES);
                 child.kill9();
                 issue(taker, audit, 10_000);
             }
@@ -133,7 +134,7 @@ class SnowflakeProcessesTest {
                     running.add(writer(url, output));
                 }
                 Path oldest = outputs.get(outputs.size() - running.size());
-                await(() -> size(oldest) > SOME_BYTES, "ids of process " + i);
+                await("ids of process " + i, MAX_WAIT, () -> size(oldest) > SOME_BYTES);
                 running.remove(0).kill9();
             }
         } finally {
@@ -234,14 +235,6 @@ class SnowflakeProcessesTest {
             return Files.exists(file) ? Files.size(file) : 0;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
-        }
-    }
-
-    private static void await(BooleanSupplier condition, String what) throws InterruptedException {
-        long giveUp = System.nanoTime() + MAX_WAIT.toNanos();
-        while (!condition.getAsBoolean()) {
-            TooLate.check(giveUp, "time to wait for %s", what);
-            Thread.sleep(5);
         }
     }
 }
