@@ -4,6 +4,7 @@ import io.coordkit.testkit.txn.ParticipantContract;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.tcc.EffectRows;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -17,6 +18,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
+@Tag("extended")
 class H2OverGrpcContractTest extends ParticipantContract {
     private static JdbcConnectionPool pool;
 

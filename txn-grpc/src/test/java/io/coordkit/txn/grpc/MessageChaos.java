@@ -15,6 +15,7 @@ import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.TxnLog;
+import io.coordkit.txn.tcc.EffectRows;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.TccCoordinator;
 import java.nio.charset.StandardCharsets;

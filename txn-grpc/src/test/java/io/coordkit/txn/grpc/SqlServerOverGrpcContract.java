@@ -7,6 +7,7 @@ import io.coordkit.testkit.txn.ParticipantContract;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.tcc.EffectRows;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import java.time.Duration;
 import java.util.Map;

@@ -17,10 +17,10 @@ import org.jdbi.v3.core.transaction.TransactionIsolationLevel;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Business code that inserts one row for each operation and counts in two rows. Some branches lock the two rows in one
- * order, some in the other, so they deadlock as real business code does.
+ * Business code that inserts one row for each operation and counts in two of a few rows. Some branches lock the two
+ * rows in one order, some in the other, so they deadlock as real business code does.
  */
-final class EffectRows implements TccParticipant<String> {
+public final class EffectRows implements TccParticipant<String> {
     private static final Map<String, String> EARLY = Map.of(
             "STATEMENT", "CREATE TABLE IF NOT EXISTS early (id INT); COMMIT", "PROCEDURE", "CALL commit_early()");
 
@@ -28,18 +28,31 @@ final class EffectRows implements TccParticipant<String> {
     private final String refusal;
     private final BooleanSupplier mustFail;
     private final Supplier<?> mustCommitEarly;
+    private final int counters;
 
     /**
      * @param binary the clause that makes a column of this database case-sensitive
      * @param refusal the prefix of payloads whose try is refused
      * @param mustCommitEarly the name of a key of {@link #EARLY}; empty for none
      */
-    EffectRows(
+    public EffectRows(
             DataSource dataSource,
             String binary,
             String refusal,
             BooleanSupplier mustFail,
             Supplier<?> mustCommitEarly) {
+        this(dataSource, binary, refusal, mustFail, mustCommitEarly, 2);
+    }
+
+    /** @param counters the number of rows that the branches count in, 2 or more */
+    public EffectRows(
+            DataSource dataSource,
+            String binary,
+            String refusal,
+            BooleanSupplier mustFail,
+            Supplier<?> mustCommitEarly,
+            int counters) {
+        this.counters = counters;
         this.jdbi = Jdbi.create(dataSource);
         this.refusal = refusal;
         this.mustFail = mustFail;
@@ -52,7 +65,9 @@ final class EffectRows implements TccParticipant<String> {
                             .mapTo(Integer.class)
                             .one()
                     == 0) {
-                handle.execute("INSERT INTO total VALUES (0, 0), (1, 0)");
+                for (int id = 0; id < counters; id++) {
+                    handle.execute("INSERT INTO total VALUES (?, 0)", id);
+                }
             }
         });
     }
@@ -78,7 +93,7 @@ final class EffectRows implements TccParticipant<String> {
     }
 
     /** Returns this business code as a participant whose tries return results. */
-    GuardedParticipantBuilder<String> withResults(
+    public GuardedParticipantBuilder<String> withResults(
             DataSource dataSource, Supplier<byte[]> nextResult, Consumer<byte @Nullable []> received) {
         return GuardedParticipant.on(
                 dataSource,
@@ -98,9 +113,11 @@ final class EffectRows implements TccParticipant<String> {
                         }));
     }
 
-    private static void count(Handle handle, BranchCall call, int change) {
-        int first = call.branch().hashCode() & 1;
-        for (int id : new int[] {first, 1 - first}) {
+    private void count(Handle handle, BranchCall call, int change) {
+        int hash = (call.gid() + call.branch()).hashCode();
+        int first = Math.floorMod(hash, counters);
+        int distance = 1 + Math.floorMod(hash / counters, counters - 1);
+        for (int id : new int[] {first, (first + distance) % counters}) {
             handle.execute("UPDATE total SET tries = tries + ? WHERE id = ?", change, id);
         }
     }
@@ -124,7 +141,7 @@ final class EffectRows implements TccParticipant<String> {
      * Locks the guard's row of that branch, and nothing else. At REPEATABLE READ, MySQL also locks the gap before the row
      * if that row is the first in its page. No other branch could then insert a row there.
      */
-    Runnable lock(String gid, String branch) {
+    public Runnable lock(String gid, String branch) {
         Handle other = jdbi.open();
         other.setTransactionIsolationLevel(TransactionIsolationLevel.READ_COMMITTED);
         other.begin();
@@ -139,7 +156,7 @@ final class EffectRows implements TccParticipant<String> {
         };
     }
 
-    int count(String gid, String branch, Operation operation) {
+    public int count(String gid, String branch, Operation operation) {
         return jdbi.withHandle(handle -> handle.createQuery(
                         "SELECT COUNT(*) FROM effects WHERE gid = ? AND branch = ? AND operation = ?")
                 .bind(0, gid)
