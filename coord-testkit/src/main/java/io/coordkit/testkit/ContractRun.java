@@ -4,6 +4,7 @@ import static org.junit.platform.engine.discovery.DiscoverySelectors.selectClass
 import static org.junit.platform.engine.discovery.DiscoverySelectors.selectMethod;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
@@ -26,6 +27,24 @@ public final class ContractRun {
     public static final String FAULT = "coordkit.testkit.fault";
 
     private ContractRun() {}
+
+    /**
+     * Runs all rules on an implementation without a fault.
+     *
+     * @param fault the name that stands for no fault, see {@link #FAULT}
+     * @throws AssertionError if a rule fails. Its message has the reason of each failure, and it has the failures as
+     *     suppressed exceptions.
+     */
+    public static void assertNoRuleFails(Class<?> contractTest, String fault) {
+        List<Event> failed = failures(contractTest, fault, List.of(selectClass(contractTest)))
+                .list();
+        if (!failed.isEmpty()) {
+            AssertionError error = new AssertionError(
+                    failed.stream().map(ContractRun::describe).collect(Collectors.joining("\n")));
+            failed.forEach(event -> cause(event).ifPresent(error::addSuppressed));
+            throw error;
+        }
+    }
 
     /**
      * Runs all rules, and returns the numbers of those that failed, for example {@code L7}.
@@ -68,6 +87,12 @@ public final class ContractRun {
 
     private static Set<String> brokenRules(
             Class<?> contractTest, String fault, List<? extends DiscoverySelector> selected) {
+        return failures(contractTest, fault, selected).stream()
+                .map(ContractRun::rule)
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
+    private static Events failures(Class<?> contractTest, String fault, List<? extends DiscoverySelector> selected) {
         Events tests = EngineTestKit.engine("junit-jupiter")
                 .selectors(selected.toArray(DiscoverySelector[]::new))
                 .configurationParameter(FAULT, fault)
@@ -81,7 +106,7 @@ public final class ContractRun {
             throw new IllegalStateException(contractTest + " has no tests");
         }
         tests.failed().stream().map(ContractRun::describe).forEach(System.out::println);
-        return tests.failed().stream().map(ContractRun::rule).collect(Collectors.toCollection(TreeSet::new));
+        return tests.failed();
     }
 
     private static String rule(Event event) {
@@ -92,12 +117,13 @@ public final class ContractRun {
         return name.substring(0, name.indexOf('_'));
     }
 
+    private static Optional<Throwable> cause(Event failed) {
+        return failed.getPayload(TestExecutionResult.class).flatMap(TestExecutionResult::getThrowable);
+    }
+
     /** Describes why a rule failed. This helps if the fault breaks another rule than expected. */
     private static String describe(Event failed) {
-        String reason = failed.getPayload(TestExecutionResult.class)
-                .flatMap(TestExecutionResult::getThrowable)
-                .map(Throwable::toString)
-                .orElse("no reason given");
+        String reason = cause(failed).map(Throwable::toString).orElse("no reason given");
         return rule(failed) + ": " + reason.lines().map(String::strip).collect(Collectors.joining(" "));
     }
 }

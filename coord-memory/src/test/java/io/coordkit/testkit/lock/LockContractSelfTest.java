@@ -33,13 +33,18 @@ import org.junit.jupiter.params.provider.EnumSource;
  * mostly wait, so they run in parallel.
  */
 @Tag("slow")
+@Tag("extended")
 class LockContractSelfTest {
     private static final ReadWriteLock MACHINE = new ReentrantReadWriteLock();
 
     @Test
     void withoutAFault_noRuleFails() {
-        assertThat(alongside(MACHINE.writeLock(), () -> ContractRun.brokenRules(Broken.class, LockFault.NONE.name())))
-                .isEmpty();
+        MACHINE.writeLock().lock();
+        try {
+            ContractRun.assertNoRuleFails(Broken.class, LockFault.NONE.name());
+        } finally {
+            MACHINE.writeLock().unlock();
+        }
     }
 
     @ParameterizedTest

@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Each fault makes its own rule of the generator contract fail, and no other rule. Without a fault, all rules pass.
  */
 @Tag("slow")
+@Tag("extended")
 class IdContractSelfTest {
     private static IdFault fault = IdFault.NONE;
 
@@ -20,7 +21,7 @@ class IdContractSelfTest {
     void eachFaultIsDetectedByItsOwnRule(IdFault planted) {
         fault = planted;
         if (planted == IdFault.NONE) {
-            assertThat(ContractRun.brokenRules(Broken.class)).isEmpty();
+            ContractRun.assertNoRuleFails(Broken.class, "none");
         } else {
             assertThat(ContractRun.brokenRules(Broken.class)).containsExactly(planted.rule());
         }

@@ -23,7 +23,7 @@ class RangeContractSelfTest {
     void eachFaultIsDetectedByItsOwnRule(RangeFault planted) {
         fault = planted;
         if (planted == RangeFault.NONE) {
-            assertThat(ContractRun.brokenRules(Broken.class)).isEmpty();
+            ContractRun.assertNoRuleFails(Broken.class, "none");
         } else {
             assertThat(ContractRun.brokenRules(Broken.class)).containsExactly(planted.rule());
         }

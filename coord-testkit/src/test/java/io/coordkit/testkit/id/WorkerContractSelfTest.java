@@ -22,7 +22,7 @@ class WorkerContractSelfTest {
     void eachFaultIsDetectedByItsOwnRule(WorkerFault planted) {
         fault = planted;
         if (planted == WorkerFault.NONE) {
-            assertThat(ContractRun.brokenRules(Broken.class)).isEmpty();
+            ContractRun.assertNoRuleFails(Broken.class, "none");
         } else {
             assertThat(ContractRun.brokenRules(Broken.class)).containsExactly(planted.rule());
         }

@@ -14,10 +14,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each fault makes its own rule fail. Without a fault, all rules pass. */
+@Tag("extended")
 class SurroundingsContractSelfTest {
     private static volatile CounterFault fault = CounterFault.NONE;
 
@@ -27,7 +29,7 @@ class SurroundingsContractSelfTest {
         Servers.shared().pgBouncer(); // skips the test if the program is missing
         fault = planted;
         if (planted == CounterFault.NONE) {
-            assertThat(ContractRun.brokenRules(Broken.class)).isEmpty();
+            ContractRun.assertNoRuleFails(Broken.class, "none");
         } else {
             assertThat(ContractRun.brokenRules(Broken.class, planted.name(), Set.of(planted.rule())))
                     .containsExactly(planted.rule());

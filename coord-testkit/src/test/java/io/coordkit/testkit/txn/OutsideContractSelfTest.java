@@ -22,7 +22,7 @@ class OutsideContractSelfTest {
     void eachFaultIsDetectedByItsOwnRule(ToyOutside.Fault planted) {
         fault = planted;
         if (planted == ToyOutside.Fault.NONE) {
-            assertThat(ContractRun.brokenRules(Broken.class)).isEmpty();
+            ContractRun.assertNoRuleFails(Broken.class, "none");
         } else {
             Set<String> rule = Set.of(planted.name().substring(0, 2));
             assertThat(ContractRun.brokenRules(Broken.class, "", rule)).isEqualTo(rule);

@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * pass.
  */
 @Tag("slow")
+@Tag("extended")
 class ParticipantContractSelfTest {
     private static GuardFault fault = GuardFault.NONE;
 
@@ -24,7 +25,7 @@ class ParticipantContractSelfTest {
     void eachFaultIsDetectedByItsOwnRule(GuardFault planted) {
         fault = planted;
         if (planted == GuardFault.NONE) {
-            assertThat(ContractRun.brokenRules(Broken.class)).isEmpty();
+            ContractRun.assertNoRuleFails(Broken.class, "none");
         } else {
             assertThat(ContractRun.brokenRules(Broken.class, "", planted.rule()))
                     .contains(planted.rule())

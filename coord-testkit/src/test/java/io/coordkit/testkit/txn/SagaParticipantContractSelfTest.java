@@ -30,7 +30,7 @@ class SagaParticipantContractSelfTest {
     void eachFaultIsDetectedByItsOwnRule(ToySagaParticipant.Fault planted) {
         fault = planted;
         if (planted == ToySagaParticipant.Fault.NONE) {
-            assertThat(ContractRun.brokenRules(Broken.class)).isEmpty();
+            ContractRun.assertNoRuleFails(Broken.class, "none");
         } else {
             Set<String> rule = Set.of(planted.name().substring(0, planted.name().indexOf('_')));
             assertThat(ContractRun.brokenRules(Broken.class, "", rule)).isEqualTo(rule);

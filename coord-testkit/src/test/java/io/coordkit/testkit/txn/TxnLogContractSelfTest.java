@@ -12,6 +12,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Each fault makes its own rule of the log contract fail, and no other rule. Without a fault, all rules pass.
  */
 @Tag("slow")
+@Tag("extended")
 class TxnLogContractSelfTest {
     private static LogFault fault = LogFault.NONE;
 
@@ -20,7 +21,7 @@ class TxnLogContractSelfTest {
     void eachFaultIsDetectedByItsOwnRule(LogFault planted) {
         fault = planted;
         if (planted == LogFault.NONE) {
-            assertThat(ContractRun.brokenRules(Broken.class)).isEmpty();
+            ContractRun.assertNoRuleFails(Broken.class, "none");
         } else {
             assertThat(ContractRun.brokenRules(Broken.class)).containsExactly(planted.rule());
         }
