@@ -7,6 +7,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.lock.FencedLock;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockLostException;
@@ -23,7 +24,6 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
-import java.util.concurrent.locks.Lock;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
@@ -210,9 +210,17 @@ class LeaseTest {
 
     @Test
     void asLock_isOneLockWithAndWithoutALease() {
-        Lock outer = job.asLock();
-        Lock inner = client.mutex("job").asLock();
+        FencedLock outer = (FencedLock) job.asLock();
+        FencedLock inner = (FencedLock) client.mutex("job").asLock();
         assertThat(outer.tryLock()).isTrue();
         assertThat(inner.tryLock()).isTrue();
+        assertThat(List.of(outer.getHoldCount(), inner.getHoldCount())).containsExactly(2, 2);
+
+        inner.unlock();
+
+        assertThat(outer.getHoldCount()).isOne();
+        assertThat(CompletableFuture.supplyAsync(inner::tryLock).join())
+                .as("another thread gets the lock")
+                .isFalse();
     }
 }

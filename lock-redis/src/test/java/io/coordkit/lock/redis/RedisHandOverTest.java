@@ -157,9 +157,11 @@ class RedisHandOverTest {
         get(waiting.abandon());
         Candidacy dead = backend.stand(name, ofSeconds(10), () -> {}); // ignores that it gets the lock
         try (LockClient next = RedisLocks.connect(server.uri())) {
-            var served = next.mutex(name).acquireAsync(MAX_WAIT);
             assertThat(get(dead.request())).isInstanceOf(Answer.Pending.class);
+            var served = next.mutex(name).acquireAsync(MAX_WAIT);
             get(holder.abandon());
+            assertThat(server.command("GET", key)).startsWith(((RedisRequest) dead).id() + " ");
+            assertThat(Long.parseLong(server.command("PTTL", key).strip())).isBetween(1L, 10_000L);
             Hold hold = served.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
             assertThat(get(dead.request())).isInstanceOf(Answer.Pending.class);
             hold.close();
