@@ -1,7 +1,7 @@
 # Needs JDK 17 or later, git and a network. Everything else is downloaded.
 MVN := ./mvnw -B
 
-.PHONY: help demo compose-demo check lint test test-platforms compatibility maven conformance conformance-table soak faults coverage mutations bench coordctl format settings docs docs-test javadoc release
+.PHONY: help demo compose-demo check lint test test-all test-extended test-platforms test-jitter compatibility maven conformance conformance-table soak faults coverage mutations bench coordctl format settings docs docs-test javadoc release
 
 help: ## show all targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-19s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
@@ -23,9 +23,23 @@ check: ## lint the changed modules, and run the quick tests that need no server;
 lint: ## check the format, warnings, null safety and the released API; MODULE=lock-redis checks one module
 	scripts/build-for-tests --lint $(foreach name,$(MODULE),$(or $(wildcard $(name)),:$(name)))
 
-test: maven ## test every rule once; MODULE=lock-redis tests one module, with its repetitions
-	@scripts/with-progress 'echo "installing the servers"' scripts/install-test-servers
+test: maven ## test every rule of the core on real servers, and run the other modules' quick tests; MODULE=lock-redis runs all tests of one module
+	@scripts/with-progress 'echo "installing the servers"' scripts/install-test-servers $(if $(MODULE),,--core)
 	scripts/run-tests $(if $(MODULE),$(MODULE) '-Dtest.groups=!compatibility')
+	$(if $(MODULE),,scripts/check-rules)
+
+test-all: ## run make test, make test-extended and make test-platforms
+	$(MAKE) test MODULE=
+	$(MAKE) test-extended
+	$(MAKE) test-platforms
+
+test-extended: maven ## run the long tests, the extras on real servers, and the tests with a browser or a proxy
+	scripts/install-test-servers
+	scripts/run-tests -Pextended
+
+test-jitter: ## run the changed test classes five times with seeded delays, to find races; TESTS=EtcdLatePutTest names the classes
+	scripts/install-test-servers
+	scripts/test-jitter $(TESTS)
 
 compatibility: ## run the last release's examples and contracts on the current modules, and the tests beside releases and other libraries
 	scripts/released-jars

@@ -165,7 +165,7 @@
 
     <!-- The JUnit tags of make test. Profiles select the other suites; see docs/contributors/tests.md. -->
     <test.groups />
-    <test.excludedGroups>${test.rareGroups},platform,compatibility</test.excludedGroups>
+    <test.excludedGroups>${test.rareGroups},extended,platform,compatibility</test.excludedGroups>
     <!-- Only make soak and make conformance run these. -->
     <test.rareGroups>soak,conformance,topology,variant</test.rareGroups>
   </properties>
@@ -745,7 +745,7 @@
         <module>examples/spring</module>
       </modules>
     </profile>
-    <!-- The tests of make test, make test-platforms and make compatibility. A test that -Dtest names may be in any of them. -->
+    <!-- The tests of make test-all and make compatibility. A test that -Dtest names may be in any of them. -->
     <profile>
       <id>all-suites</id>
       <activation>
@@ -764,6 +764,14 @@
         <coordkit.servers>none</coordkit.servers>
         <skipITs>true</skipITs>
         <test.excludedGroups>${test.rareGroups},slow,compatibility</test.excludedGroups>
+      </properties>
+    </profile>
+    <!-- What make test-all runs between make test and make test-platforms -->
+    <profile>
+      <id>extended</id>
+      <properties>
+        <test.groups>extended</test.groups>
+        <test.excludedGroups>${test.rareGroups},platform,compatibility</test.excludedGroups>
       </properties>
     </profile>
     <!-- make test-platforms -->

@@ -27,7 +27,7 @@ jobs:
 
   test:
     runs-on: ubuntu-24.04
-    timeout-minutes: 60
+    timeout-minutes: 45
     container:
       image: debian:12
       options: --init --shm-size=7g
@@ -42,6 +42,24 @@ jobs:
         uses: ./.github/actions/reports
         with:
           name: test
+
+  extended:
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    container:
+      image: debian:12
+      options: --init --shm-size=7g
+    steps:
+      - run: apt-get update -qq && apt-get install -y -qq ca-certificates curl git make unzip zstd
+      - uses: actions/checkout@v5
+        with:
+          persist-credentials: false
+      - uses: ./.github/actions/prepare
+      - run: make test-extended
+      - if: ${{ !cancelled() }}
+        uses: ./.github/actions/reports
+        with:
+          name: extended
 
   compatibility:
     runs-on: ubuntu-24.04

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A message kills each process that delivers it. Once it is stopped, released processes leave it alone too. */
+@Tag("compatibility")
 class DeadlyMessageTest {
     private static final int DIED = 3;
 
@@ -28,7 +29,6 @@ class DeadlyMessageTest {
     private Path directory;
 
     @Test
-    @Tag("compatibility")
     void afterFiveDeaths_itNeedsAttention_andAllOtherMessagesArrive() throws Exception {
         String url = Database.POSTGRESQL.createUrl();
         try (HikariDataSource pool = pool(url);

@@ -14,12 +14,14 @@ import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What a start does with a later script. The second script of this package adds a column, an index and a table. */
+@Tag("extended")
 class TableChangesTest {
     private static final String SCRIPT = "R__coordkit_coordkit_compatibility_002.sql";
 

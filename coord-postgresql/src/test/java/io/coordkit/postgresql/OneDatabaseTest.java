@@ -10,10 +10,12 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The example of the shop runs on PostgreSQL, with only the dependencies of this module, JSON and the test kit. */
+@Tag("extended")
 class OneDatabaseTest {
 
     @Test

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A process that exits without closing its lock client finishes the releases that it has begun, and no others. */
 @Tag("slow")
+@Tag("extended")
 class ExitTest {
 
     @ParameterizedTest

@@ -6,6 +6,7 @@ import org.junit.jupiter.api.Tag;
 
 /** The lock contract with fair clients. */
 @Tag("slow")
+@Tag("extended")
 class FairMemoryContractTest extends MemoryLockContractTest {
     @Override
     protected LockOptions options(Duration ttl) {

@@ -42,6 +42,7 @@ import org.junit.jupiter.api.Test;
 
 /** The lock client keeps its promises when the backend, the executor or the caller fails. */
 @Tag("slow")
+@Tag("extended")
 class LockFailureTest {
     private static final Duration WAIT = ofSeconds(100);
     private static final Duration TIMEOUT = ofSeconds(20);

@@ -29,6 +29,7 @@ import org.junit.platform.testkit.engine.Events;
 
 /** The contracts with many processes, clients and threads catch the faults that they are for, and nothing else. */
 @Tag("slow")
+@Tag("extended")
 class LockProofsSelfTest {
     private static final QueueBackend.Store STORE = new QueueBackend.Store();
 

@@ -6,8 +6,10 @@ import io.coordkit.testkit.TooLate;
 import io.coordkit.testkit.server.Servers;
 import java.sql.Statement;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class SetUpSqlTest {
     @Test
     void silentMariaDb_isLate() {

@@ -25,6 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
  * Most of the time is spent waiting, so the faults are tested at the same time.
  */
 @Tag("slow")
+@Tag("extended")
 class CoordinatorContractSelfTest {
     private static final ReadWriteLock MACHINE = new ReentrantReadWriteLock();
 

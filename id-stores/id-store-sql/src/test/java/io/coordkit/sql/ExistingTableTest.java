@@ -17,12 +17,14 @@ import java.util.Collections;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Coordkit's tables are refused at the start if someone has created or changed them so that results could be wrong. */
+@Tag("extended")
 class ExistingTableTest {
     private static final AtomicInteger databases = new AtomicInteger();
     private static final MariaDbServer SERVER = Servers.shared().mariaDb();

@@ -16,12 +16,14 @@ import java.sql.Statement;
 import java.util.Collections;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Coordkit's tables on PostgreSQL: how they are created, and which changes to them are refused at the start. */
+@Tag("extended")
 class PostgreSqlTablesTest {
     private static final AtomicInteger databases = new AtomicInteger();
     private static final PostgreSqlServer SERVER = Servers.shared().postgreSql();

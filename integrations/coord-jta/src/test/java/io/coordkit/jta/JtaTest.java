@@ -44,6 +44,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -54,6 +55,7 @@ import org.postgresql.PGNotification;
 /** JTA without Spring: the caller's transaction, commits that fail, the manager's timeout, and wrong setups. */
 @CoordkitServers
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 class JtaTest {
     private static final byte[] EMPTY = {};
     private static final ParticipantType<String, Void> IDLE = ParticipantType.of("idle", Codec.text());

@@ -13,10 +13,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Writers commit and roll back, while the broker and the senders are paused and killed. */
+@Tag("extended")
 class KafkaFaultsTest extends UnderKafkaLoad {
     private static final String TOPIC = "faults";
     private final List<ChildJvm> senders = new ArrayList<>();

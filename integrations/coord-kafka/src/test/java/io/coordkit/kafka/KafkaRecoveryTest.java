@@ -21,9 +21,11 @@ import java.util.stream.IntStream;
 import org.apache.kafka.clients.admin.NewPartitions;
 import org.apache.kafka.clients.consumer.ConsumerRecord;
 import org.apache.kafka.clients.producer.ProducerRecord;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Deliveries continue without a restart after a failure of the producer, and beside that of a topic or partition. */
+@Tag("extended")
 class KafkaRecoveryTest extends OnBroker {
     private final ObservedProducers observed = new ObservedProducers();
 

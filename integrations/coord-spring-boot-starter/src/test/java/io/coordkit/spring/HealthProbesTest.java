@@ -25,6 +25,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 /** Which of the actuator's probes fail during an outage. */
 @Tag("slow")
 @Tag("one-boot")
+@Tag("extended")
 class HealthProbesTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 

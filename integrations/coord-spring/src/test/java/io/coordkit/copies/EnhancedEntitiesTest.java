@@ -22,6 +22,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.TestFactory;
 import org.junit.platform.commons.annotation.Testable;
 import org.junit.platform.commons.support.ReflectionSupport;
@@ -29,6 +30,7 @@ import org.springframework.core.OverridingClassLoader;
 import org.springframework.util.ClassUtils;
 
 /** Runs {@link CallerEntitiesTest} again, with entities that are enhanced as by Hibernate's build plugin. */
+@Tag("extended")
 class EnhancedEntitiesTest {
     private static Class<?> tests;
 

@@ -34,6 +34,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /** Entities of Hibernate and MyBatis-Plus get their ids from the starter. */
 @Isolated("MyBatis-Plus keeps the generator in a static field")
 @Tag("slow")
+@Tag("extended")
 class EntityIdsTest {
     /** The pool has 10 connections, and Coordkit keeps one of them. */
     private static final int FREE_CONNECTIONS = 9;

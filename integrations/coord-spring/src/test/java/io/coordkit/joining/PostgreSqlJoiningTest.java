@@ -1,7 +1,9 @@
 package io.coordkit.joining;
 
 import io.coordkit.testkit.server.Servers;
+import org.junit.jupiter.api.Tag;
 
+@Tag("extended")
 class PostgreSqlJoiningTest extends JoiningContract {
     @Override
     Bank open() {

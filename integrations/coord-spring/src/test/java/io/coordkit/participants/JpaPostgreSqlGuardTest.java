@@ -3,8 +3,10 @@ package io.coordkit.participants;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 @SuppressWarnings("NullAway.Init") // start, before all tests
+@Tag("extended")
 class JpaPostgreSqlGuardTest extends BeanContract {
     private static Database database;
 

@@ -34,6 +34,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** Own writes and inboxes inside a transaction of the caller that is not among Spring's resources. */
 @CoordkitServers
 @Tag("one-boot")
+@Tag("extended")
 class ForeignTransactionsTest {
 
     /** Returns the failure, or null if the order has committed. */

@@ -20,6 +20,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 @CoordkitServers
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("one-boot")
+@Tag("extended")
 class JtaCommitsTest {
     private Shop shop;
 

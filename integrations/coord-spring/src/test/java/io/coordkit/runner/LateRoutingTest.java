@@ -31,6 +31,7 @@ import org.springframework.jdbc.support.JdbcTransactionManager;
 /** Code that chooses its database when its transaction has already begun, as routing aspects do. */
 @CoordkitServers
 @Tag("one-boot")
+@Tag("extended")
 class LateRoutingTest {
     private final HikariDataSource south = new HikariDataSource();
 

@@ -28,6 +28,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** A lock cannot be kept until the end of a caller's {@code @DSTransactional}. */
 @Tag("one-boot")
+@Tag("extended")
 class LockedInWrapperTransactionTest {
     public static class Stock {
         @Locked("stock")

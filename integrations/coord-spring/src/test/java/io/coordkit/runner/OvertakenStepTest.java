@@ -9,6 +9,7 @@ import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -16,6 +17,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /** On a pool without a wrapper, the progress of a saga is part of the commit that the transaction manager calls. */
 @CoordkitServers
+@Tag("extended")
 class OvertakenStepTest {
     @ParameterizedTest
     @EnumSource(names = {"JDBC", "JPA"})

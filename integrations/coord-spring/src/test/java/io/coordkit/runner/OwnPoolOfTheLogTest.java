@@ -6,12 +6,14 @@ import io.coordkit.spring.Warnings;
 import io.coordkit.testkit.server.CoordkitServers;
 import java.util.Map;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** The log and the entities are in one database, but behind two data sources. */
 @CoordkitServers
+@Tag("extended")
 class OwnPoolOfTheLogTest {
     @Test
     void entityInOwnWrites_isDetached_withOneWarning() throws Exception {

@@ -63,6 +63,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** Own writes have the caller's thread and tenant, but not its transaction, and they do not wait for ever. */
 @Tag("one-boot")
+@Tag("extended")
 @CoordkitServers
 class OwnWritesTest {
     private static final Duration LIMIT = Duration.ofSeconds(2);

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.aopalliance.intercept.MethodInterceptor;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
@@ -27,6 +28,7 @@ import org.springframework.transaction.interceptor.TransactionInterceptor;
 
 /** The code of each {@link Place} calls a bean whose advice retries it once. */
 @CoordkitServers
+@Tag("extended")
 class RetriedMethodsTest {
 
     static class Service {

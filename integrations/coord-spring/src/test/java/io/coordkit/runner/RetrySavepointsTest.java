@@ -25,6 +25,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.hibernate.Session;
 import org.hibernate.SessionEventListener;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -38,6 +39,7 @@ import org.springframework.jdbc.datasource.DataSourceUtils;
 /** A method whose retry has caused a rerun gets a flush and a savepoint from then on. */
 @CoordkitServers
 @SuppressWarnings("NullAway.Init") // each test begins with open
+@Tag("extended")
 class RetrySavepointsTest {
     private Shop shop;
     private Service service;

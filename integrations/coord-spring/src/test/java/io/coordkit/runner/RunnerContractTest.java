@@ -33,6 +33,7 @@ import org.springframework.boot.SpringBootVersion;
 
 /** Runs all {@link Rules} for each place, stack and database, and prints the matrix. The six places run at the same time. */
 @Tag("one-boot")
+@Tag("extended")
 @CoordkitServers
 class RunnerContractTest {
     /** The results of the rules, by the beginning of their line. */

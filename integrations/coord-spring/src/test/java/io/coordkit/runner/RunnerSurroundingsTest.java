@@ -56,6 +56,7 @@ import java.util.stream.Stream;
 import org.hibernate.Session;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -70,6 +71,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** The runner beside the application's own transactions, sessions and pool. The tests share their applications. */
 @CoordkitServers
+@Tag("extended")
 class RunnerSurroundingsTest {
     private static final Map<List<?>, Shop> SHOPS = new ConcurrentHashMap<>();
 

@@ -27,6 +27,7 @@ import net.ttddyy.dsproxy.support.ProxyDataSourceBuilder;
 import org.hibernate.annotations.TenantId;
 import org.hibernate.context.spi.CurrentTenantIdentifierResolver;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.context.annotation.Bean;
@@ -46,6 +47,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** One service method writes the same row in each {@link Place} as under plain {@code @Transactional}, or nothing. */
 @CoordkitServers
+@Tag("extended")
 class SameAsTransactionalTest {
     private final String url = withInvoices();
 

@@ -7,11 +7,13 @@ import static org.springframework.transaction.TransactionDefinition.PROPAGATION_
 import io.coordkit.testkit.server.CoordkitServers;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** {@code TransactionBoundary} tells these cases apart by Spring's call stack. Run this test with each Spring version. */
 @CoordkitServers
+@Tag("extended")
 class SuspensionTest {
     @Test
     void anotherManagerMayRead_butTheOwnManagerIsRefusedBeforeItsCodeRuns() {

@@ -51,6 +51,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** What the order of Spring's start means for transactions of Coordkit. */
 @Tag("slow")
+@Tag("extended")
 class ApplicationStartTest {
     private final DataSource source = RunningApplication.h2();
     private final List<String> heard = new CopyOnWriteArrayList<>();

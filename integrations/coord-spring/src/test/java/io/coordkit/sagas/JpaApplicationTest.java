@@ -27,6 +27,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.MDC;
 import org.springframework.boot.WebApplicationType;
@@ -37,6 +38,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
 
 /** A web application with Hibernate, which calls its own participant and destination over HTTP. */
+@Tag("extended")
 class JpaApplicationTest extends TransactionsContract {
     private static final String SECRET = "the-secret-of-this-test";
     private static final String TRACE = "0af7651916cd43dd8448eb211c80319c";

@@ -18,6 +18,7 @@ import org.springframework.boot.builder.SpringApplicationBuilder;
 
 /** A worker that is about to exit says why. It needs its own JVM, because any thread of another test would count. */
 @Tag("one-boot")
+@Tag("extended")
 class KeepAliveTest {
 
     @ImportAutoConfiguration({CoordkitAutoConfiguration.class, OutboxAutoConfiguration.class})

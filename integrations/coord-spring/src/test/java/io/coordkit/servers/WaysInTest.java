@@ -16,6 +16,7 @@ import org.springframework.util.ClassUtils;
 /** Runs one contract over the three ways in, so that they cannot drift apart. */
 @Tag("slow")
 @Tag("one-boot")
+@Tag("extended")
 class WaysInTest {
     @Nested
     class OnDatabase extends WaysInContract {

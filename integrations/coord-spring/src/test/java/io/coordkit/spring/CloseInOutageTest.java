@@ -29,6 +29,7 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 
 /** The starter and a kit from settings close in time while their database is silent. They share one wait. */
 @Tag("one-boot")
+@Tag("extended")
 class CloseInOutageTest {
     /** Five times the promised 15 s. */
     private static final Duration IN_TIME = Duration.ofSeconds(75);

@@ -44,6 +44,7 @@ import org.springframework.security.web.csrf.XorCsrfTokenRequestAttributeHandler
 
 /** The console behind the application's own security, with the requests that its page sends. */
 @Tag("slow")
+@Tag("extended")
 class ConsoleRouteTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final String ENABLED = "coordkit.console.enabled=true";

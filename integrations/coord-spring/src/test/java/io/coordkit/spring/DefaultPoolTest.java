@@ -25,6 +25,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
@@ -42,6 +43,7 @@ import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** All parts share a pool of 10, behind a wrapper such as that of a SQL logger. */
+@Tag("extended")
 class DefaultPoolTest {
     private static final Duration MAX_WAIT = Duration.ofSeconds(25);
     private static final HikariDataSource POOL = new HikariDataSource();

@@ -43,6 +43,7 @@ import org.springframework.context.ApplicationContext;
 
 /** The actuator endpoint, with the operations that JMX gets. */
 @Tag("slow")
+@Tag("extended")
 class EndpointTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 

@@ -55,6 +55,7 @@ import org.springframework.web.bind.annotation.RestController;
 
 /** Another coordinator calls the participant of an application, and asks its log, beside Spring Security. */
 @Tag("slow")
+@Tag("extended")
 class HttpRouteTest {
     private static final String SECRET = "the-secret-of-this-test";
     private static final String OTHER_SECRET = "the-secret-after-its-change";

@@ -32,6 +32,7 @@ import org.springframework.util.ClassUtils;
 
 /** Coordkit creates its tables after the application has initialized its database. */
 @Tag("slow")
+@Tag("extended")
 class MigrationsFirstTest {
     private final JdbcDataSource database = new JdbcDataSource();
     private final JdbcTemplate sql = new JdbcTemplate(database);

@@ -21,6 +21,7 @@ import io.coordkit.txn.saga.GuardedSagaParticipant;
 import java.time.Duration;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.springframework.boot.autoconfigure.ImportAutoConfiguration;
@@ -35,6 +36,7 @@ import org.springframework.test.context.TestContextManager;
 import org.springframework.test.context.bean.override.mockito.MockitoBean;
 
 /** An application starts if its test replaces Coordkit's beans with mocks, whose methods return null. */
+@Tag("extended")
 class MockedBeansTest {
 
     @Participant(name = "stock")

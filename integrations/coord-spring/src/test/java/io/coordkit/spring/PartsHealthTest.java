@@ -26,6 +26,7 @@ import org.springframework.boot.test.util.TestPropertyValues;
 /** What the health says while parts cannot work. */
 @Tag("slow")
 @Tag("one-boot")
+@Tag("extended")
 class PartsHealthTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
     private static final String NO_DATABASE_CHECK = "management.health.db.enabled=false";

@@ -47,6 +47,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 /** Three Spring Boot warehouses behind HAProxy restart one by one, each during a slow try, while a shop orders. */
 @Tag("slow")
 @Tag("one-boot")
+@Tag("extended")
 @CoordkitServers
 class RollingRestartTest {
     private static final String SECRET = "the-secret-of-this-test";

@@ -37,6 +37,7 @@ import java.util.concurrent.locks.Lock;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.slf4j.MDC;
 import org.springframework.boot.WebApplicationType;
@@ -52,6 +53,7 @@ import org.springframework.transaction.UnexpectedRollbackException;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** The starter in an application that has clients for Redis and a database. */
+@Tag("extended")
 class StarterTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 

@@ -23,6 +23,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 
 /** The hook as a bean, with each usual way to keep tenants apart. */
 @Tag("one-boot")
+@Tag("extended")
 class HookBeanTest {
     @ParameterizedTest
     @EnumSource

@@ -58,6 +58,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 
 /** The hook of {@link Coordkit#on}, behind a data source that chooses the schema. */
 @Tag("one-boot")
+@Tag("extended")
 class KitHookTest {
     private static final ParticipantType<Guest, Void> ROOMS = ParticipantType.of("rooms", Guest.CODEC);
     private static final ParticipantType<Guest, Void> WALLET = ParticipantType.of("wallet", Guest.CODEC);

@@ -7,11 +7,13 @@ import io.coordkit.testkit.lock.fault.LockFaults;
 import io.coordkit.testkit.server.FakedClock;
 import io.coordkit.testkit.server.RedisServer;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 
 /**
  * One Redis whose wall clock is set, by which it counts TTLs. A step forward frees locks at once; a step back keeps
  * those of dead holders longer.
  */
+@Tag("extended")
 class RedisClockFaultTest extends LockFaultSuite {
 
     @Override

@@ -11,14 +11,12 @@ import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 
 /** A thousand waiters for the same lock on three nodes. Commands are counted over all nodes. */
-@Tag("platform")
 class RedlockCrowdContractTest extends LockCrowdContract {
     @RegisterExtension
     static final BaseLine BASE_LINE = TestNodes.baseLine(() -> RedlockCrowdContractTest.nodes);

@@ -10,10 +10,8 @@ import java.util.Map;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("platform")
 class RedlockLateMessagesContractTest extends LockLateMessagesContract {
     /** The nodes are not shared, because they need a longer max TTL than those of other tests. */
     @RegisterExtension

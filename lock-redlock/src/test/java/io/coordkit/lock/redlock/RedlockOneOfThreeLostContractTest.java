@@ -3,11 +3,9 @@ package io.coordkit.lock.redlock;
 import io.coordkit.testkit.lock.BaseLine;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The contract on three nodes of which one hangs. This is the hardest case, so {@code make test} runs it. */
-@Tag("platform")
 class RedlockOneOfThreeLostContractTest extends RedlockContract {
     @RegisterExtension
     static final BaseLine BASE_LINE = TestNodes.baseLine(() -> RedlockOneOfThreeLostContractTest.nodes);

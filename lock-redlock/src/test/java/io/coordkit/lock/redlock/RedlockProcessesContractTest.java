@@ -3,10 +3,8 @@ package io.coordkit.lock.redlock;
 import io.coordkit.testkit.lock.BaseLine;
 import io.coordkit.testkit.lock.LockProcessesContract;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("platform")
 class RedlockProcessesContractTest extends LockProcessesContract {
     @RegisterExtension
     static final BaseLine BASE_LINE = TestNodes.baseLine(() -> RedlockProcessesContractTest.nodes);

@@ -22,10 +22,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The first connection to the nodes, and programs that end without closing it. */
+@Tag("extended")
 class RedlockStartTest {
     private static TestNodes nodes;
 

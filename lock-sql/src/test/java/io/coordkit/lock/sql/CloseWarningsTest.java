@@ -6,10 +6,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.coordkit.lock.LockClient;
 import io.coordkit.testkit.server.CoordkitServers;
 import io.coordkit.testkit.server.PostgreSqlServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client that cannot release its locks while it closes does not flood the log. */
 @CoordkitServers
+@Tag("extended")
 class CloseWarningsTest {
     @Test
     void failedReleases_areCounted_andTheirCauseIsLoggedOnce(PostgreSqlServer server) throws Exception {

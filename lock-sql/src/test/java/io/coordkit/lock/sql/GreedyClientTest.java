@@ -16,10 +16,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A client that releases a lock and requests it again at once must not keep it from the others. */
 @CoordkitServers
+@Tag("extended")
 class GreedyClientTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(2);
     /** The lock is free only for a small part of the time, so a waiter that polls rarely finds it free by chance. */

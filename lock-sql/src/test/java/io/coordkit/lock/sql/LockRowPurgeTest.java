@@ -13,10 +13,12 @@ import io.coordkit.testkit.server.PostgreSqlServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The rows of locks that are no longer used go by themselves. */
 @CoordkitServers
+@Tag("extended")
 class LockRowPurgeTest {
     private static final long DAY_IN_MICROS = Duration.ofDays(1).toMillis() * 1000;
     private static final String AGE = "UPDATE coordkit_lock SET last_grant = last_grant - " + (DAY_IN_MICROS + 1000);

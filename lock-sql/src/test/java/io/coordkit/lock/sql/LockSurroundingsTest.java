@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
 /** Locks on the application's own pool, schema and account. */
+@Tag("extended")
 class LockSurroundingsTest {
     @Nested
     class PostgreSql extends Cases {

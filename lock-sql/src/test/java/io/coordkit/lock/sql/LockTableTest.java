@@ -27,10 +27,12 @@ import java.sql.DriverManager;
 import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Which table a client uses, and which tables and URLs it accepts. */
 @CoordkitServers
+@Tag("extended")
 class LockTableTest {
     @Test
     void accountsWithSchemasOfTheirOwn_shareTheChosenSchema(PostgreSqlServer server) throws Exception {

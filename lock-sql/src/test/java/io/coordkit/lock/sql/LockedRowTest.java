@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import org.jdbi.v3.core.Handle;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An operator's open transaction has locked the row of one lock. That must cost no other lock. */
 @CoordkitServers
+@Tag("extended")
 class LockedRowTest {
     private static Handle lockRow(TestDatabase database, String name) {
         Handle operator = database.sql().open().begin();

@@ -25,12 +25,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
 
 /** On PostgreSQL, the statement that releases a lock also notifies the next waiter. */
 @CoordkitServers
+@Tag("extended")
 class NotifyingReleaseTest {
     private static final String BOTH = "release and notify";
     private static final String RELEASE = "release";

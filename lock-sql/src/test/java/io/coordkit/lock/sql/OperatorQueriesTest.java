@@ -17,10 +17,12 @@ import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.regex.Pattern;
 import org.jdbi.v3.core.Handle;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Runs the queries that the Javadoc of {@link SqlLocks} gives to operators. */
 @CoordkitServers
+@Tag("extended")
 class OperatorQueriesTest {
     private static final Pattern QUERY = Pattern.compile("(?s)\n-- [^\n]+\n(SELECT .*?);");
     private static final Path JAVADOC = Path.of("src/main/java/io/coordkit/lock/sql/SqlLocks.java");

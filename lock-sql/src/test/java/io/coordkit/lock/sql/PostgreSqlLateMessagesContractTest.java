@@ -5,8 +5,10 @@ import io.coordkit.testkit.lock.BaseLine;
 import io.coordkit.testkit.lock.late.LockLateMessagesContract;
 import io.coordkit.testkit.lock.late.UnreliableNetwork;
 import io.coordkit.testkit.server.Servers;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("extended")
 class PostgreSqlLateMessagesContractTest extends LockLateMessagesContract {
     @RegisterExtension
     static final BaseLine BASE_LINE = TestDatabase.baseLine(Servers.shared()::postgreSql);

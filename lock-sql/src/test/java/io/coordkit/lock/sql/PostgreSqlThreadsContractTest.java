@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 @Tag("virtual-threads")
+@Tag("extended")
 class PostgreSqlThreadsContractTest extends LockThreadsContract {
     @RegisterExtension
     static final BaseLine BASE_LINE = TestDatabase.baseLine(Servers.shared()::postgreSql);

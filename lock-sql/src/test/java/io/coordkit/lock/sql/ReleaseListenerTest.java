@@ -43,6 +43,7 @@ import org.slf4j.Logger;
 
 /** The connection on which a client hears of releases on PostgreSQL, and what happens if it hears nothing. */
 @CoordkitServers
+@Tag("extended")
 class ReleaseListenerTest {
     private static final String LISTENERS =
             "pg_stat_activity WHERE datname = current_database() AND query = 'LISTEN coordkit_lock'";

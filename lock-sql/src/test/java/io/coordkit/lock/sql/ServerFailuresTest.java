@@ -18,10 +18,12 @@ import io.coordkit.testkit.server.PostgreSqlServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletionStage;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Locks on a server that crashes, misses its standby, ends sessions or refuses concurrent writes. */
 @CoordkitServers
+@Tag("extended")
 class ServerFailuresTest {
     private static void configure(TestDatabase database, String name, String value) {
         database.execute("ALTER SYSTEM SET " + name + " = '" + value + "'");

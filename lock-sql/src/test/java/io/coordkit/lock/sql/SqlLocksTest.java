@@ -35,11 +35,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.jdbi.v3.core.Jdbi;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the contract does not cover: the user's own data source, the table, and databases that are refused. */
 @CoordkitServers
+@Tag("extended")
 class SqlLocksTest {
     private static final Duration MAX_WAIT = Duration.ofSeconds(20);
 

@@ -34,10 +34,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What waiting costs the database, and how waiters hear of a release if a notification does not help them. */
 @CoordkitServers
+@Tag("extended")
 class SqlWaitersTest {
     private static final int CLIENTS = TestSize.of(25, 100);
     /** After this time, polling has reached its longest interval. */

@@ -10,11 +10,13 @@ import java.util.List;
 import java.util.Random;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
 /** Plants mistakes in a running bank, mostly by deleting the rows with which Coordkit prevents them. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 class FacadeSelfTest {
     /** The second process begins there. Its transfers stay apart from the duplicate segment. */
     private static final long SECOND_SEGMENT = 1_001;

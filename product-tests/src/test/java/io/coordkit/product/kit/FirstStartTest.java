@@ -11,6 +11,7 @@ import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.tcc.TccSteps;
 import javax.sql.DataSource;
 import org.jdbi.v3.core.Jdbi;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -18,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** What a new user reads in the log. */
 @Isolated("reads the lines that all threads log")
+@Tag("extended")
 class FirstStartTest {
     private static final TccSteps<String, Void> IDLE =
             TccSteps.of((step, request) -> null, (step, request, none) -> {}, (step, request, none) -> {});

@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** A service gets its name while work that it began without one is unfinished. */
 @Tag("slow")
+@Tag("extended")
 class LaterNameTest {
     /** The log of billing must not answer, because it would cancel a transaction that it does not know. */
     @ParameterizedTest

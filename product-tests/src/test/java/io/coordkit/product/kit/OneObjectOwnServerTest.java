@@ -38,6 +38,7 @@ import org.junit.jupiter.api.Test;
 
 /** Kits on gRPC servers of the application. */
 @Tag("slow")
+@Tag("extended")
 class OneObjectOwnServerTest {
     private static final Access ACCESS = Access.secret("the-secret-of-both-services");
 

@@ -38,6 +38,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Services that call each other, each opened by {@link Coordkit#on}. Every service has a secret of its own. */
 @Tag("slow")
+@Tag("extended")
 class OneObjectServicesTest {
     private static final Saga<String> SHIPMENT = Saga.named("shipment", 1, Codec.text())
             .step(SagaStep.<String, String, String>remote("pack", PACKER, (step, book) -> book));

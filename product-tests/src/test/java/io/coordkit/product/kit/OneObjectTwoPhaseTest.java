@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Two-phase commit as a member of {@link Coordkit#on}. */
 @Tag("slow")
+@Tag("extended")
 class OneObjectTwoPhaseTest {
     private static final HttpAccess ACCESS = HttpAccess.secret("the-secret-of-this-test");
     private static final ParticipantType<String, Void> STOCK = ParticipantType.of("stock", Codec.text());

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Several services have the same saga and the same destination. */
 @Tag("slow")
+@Tag("extended")
 class SharedTablesTest {
     private final PaymentService worker = new PaymentService();
 

@@ -25,12 +25,14 @@ import java.util.concurrent.locks.LockSupport;
 import javax.sql.DataSource;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A TCC body draws a new order ID in each run, and a client retries its request with the same gid. */
+@Tag("extended")
 class StoredResultTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final String GID = "request-7f3a";

@@ -23,6 +23,7 @@ import java.util.Collections;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -30,6 +31,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** A part that opens at its first use never waits for a connection that its callers hold. */
 @Timeout(180)
+@Tag("extended")
 class FirstUseTest {
     @Test
     void stepsTakeTheFirstId_andSendTheFirstMessage() throws Exception {

@@ -42,6 +42,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -51,6 +52,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** All parts on a pool take the connections for the application's code from one budget. */
 @Timeout(180)
+@Tag("extended")
 class OneBudgetTest {
     private static final int REQUESTS = 50;
     private static final Saga<String> PICK = saga("pick", connection -> execute(connection, TAKE));

@@ -22,10 +22,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** A data source that chooses its database by the tenant sees the tenant of the opener, except in own writes. */
+@Tag("extended")
 class TenantsTest {
     private static final ThreadLocal<String> TENANT = new InheritableThreadLocal<>();
     private static final Duration WAIT = Duration.ofMinutes(1);

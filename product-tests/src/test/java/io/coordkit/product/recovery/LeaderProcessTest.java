@@ -30,6 +30,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The leader of an election runs in a process of its own, which is first paused, and later killed. */
 @Tag("slow")
+@Tag("extended")
 class LeaderProcessTest {
     private static final Duration TTL = Duration.ofSeconds(3);
     /** Five times the two TTLs within which a dead holder's lock is taken over. */

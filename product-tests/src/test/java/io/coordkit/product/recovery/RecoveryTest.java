@@ -19,6 +19,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** After a fault, a service with all parts becomes well again under its load, without a restart or an operator. */
 @Tag("slow")
+@Tag("extended")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 class RecoveryTest {
     /** At full size, a fault outlasts every default lease. */

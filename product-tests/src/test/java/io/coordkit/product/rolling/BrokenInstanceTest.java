@@ -19,10 +19,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** One of two instances behind a layer-4 load balancer fails every try. gRPC has this test in its own module. */
+@Tag("extended")
 class BrokenInstanceTest {
     private final Lifetime lifetime = new Lifetime();
     private final Bookshop db = lifetime.owns(new Bookshop(Database.H2));

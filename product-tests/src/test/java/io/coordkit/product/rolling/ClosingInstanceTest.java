@@ -57,6 +57,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** What the callers of one instance see while it closes. */
 @Tag("slow")
+@Tag("extended")
 class ClosingInstanceTest {
     private static final String NOTHING = "nothing";
 

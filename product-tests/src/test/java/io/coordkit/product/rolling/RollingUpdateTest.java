@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Three warehouses behind HAProxy are replaced one by one, while a shop orders. The proxy is told nothing. */
 @Tag("slow")
+@Tag("extended")
 @SuppressWarnings("NullAway.Init") // each test deploys its services
 class RollingUpdateTest {
     private static final Saga<String> SHIPMENT = Saga.named("shipment", 1, Codec.text())

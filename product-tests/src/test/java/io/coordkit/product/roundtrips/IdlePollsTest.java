@@ -35,10 +35,12 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** An application with ten participants, sagas and destinations polls each of their tables once for all of them. */
+@Tag("extended")
 class IdlePollsTest {
     private static final Duration INTERVAL = Duration.ofMillis(100);
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);

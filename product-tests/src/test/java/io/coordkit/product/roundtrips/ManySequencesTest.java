@@ -25,10 +25,12 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
 import org.jdbi.v3.core.Jdbi;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a further segment sequence costs. */
 @CoordkitServers
+@Tag("extended")
 class ManySequencesTest {
     private static final int MANY = TestSize.of(100, 1_500);
     private static final Duration PROMISED = Duration.ofSeconds(15);

@@ -32,6 +32,7 @@ import java.util.concurrent.TimeUnit;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** On PostgreSQL, signals and messages reach another process that polls only once an hour. Both have a pool of 10. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
+@Tag("extended")
 class WakeUpsTest {
     private static final SagaSignal<String> PAID = SagaSignal.named("paid", Codec.text());
     private static final ParticipantType<String, Void> RELAY = ParticipantType.of("relay", Codec.text());

@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Twenty Snowflake sequences take at most five threads more than two do. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("extended")
 class ManySnowflakeSequencesTest {
 
     @Test

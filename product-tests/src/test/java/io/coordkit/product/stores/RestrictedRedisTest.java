@@ -43,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** All modules on Redis, with both clients, and with an account that has only the rights that the manual lists. */
 @ParameterizedClass
 @ValueSource(strings = {"redisson", "lettuce"})
+@Tag("extended")
 class RestrictedRedisTest {
     private static final Duration WAIT = Duration.ofSeconds(60);
     private static final String NO_CLUSTER = "-cluster -asking -client";

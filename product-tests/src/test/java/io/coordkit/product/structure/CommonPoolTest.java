@@ -34,10 +34,12 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The application may keep the JDK's common pool and shared timer busy, so the library must not wait for them. */
+@Tag("extended")
 class CommonPoolTest {
     private static final Pattern USES_POOL = Pattern.compile(String.join(
             "|",

@@ -26,11 +26,13 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jdbi.v3.core.Handle;
 import org.junit.jupiter.api.AutoClose;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** A try has a typo in its SQL. The abort's reason names the exception's class and SQL state, but not its message. */
+@Tag("extended")
 class AbortReasonTest {
     private static final String SECRET = "the-secret-of-this-test";
     private static final String FAILED = "participant 'stock' failed and did not recover by the deadline";

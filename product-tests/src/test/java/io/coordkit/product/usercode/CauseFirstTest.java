@@ -28,11 +28,13 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The application's code violates a constraint. Each part reports the database's sentence, and not the user's data. */
+@Tag("extended")
 class CauseFirstTest {
     private static final String CAUSE = "ERROR: new row for relation \"effect\" violates check constraint \"never\"";
     private static final HttpAccess ACCESS = HttpAccess.secret("the-secret-of-this-test");

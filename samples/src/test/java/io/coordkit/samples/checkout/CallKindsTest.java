@@ -51,6 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Each kind of gRPC call, from a client to running services. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("slow")
+@Tag("extended")
 class CallKindsTest {
     private static final long MOST_SECONDS = 120;
     private static final Set<BranchState> LAST = Set.of(BranchState.CONFIRMED, BranchState.BRANCH_CANCELLED);

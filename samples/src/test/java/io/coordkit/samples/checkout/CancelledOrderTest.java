@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("extended")
 class CancelledOrderTest {
     private static final PlaceOrderRequest TOO_MUCH = PlaceOrderRequest.newBuilder()
             .setOrderNo("MUCH-1")

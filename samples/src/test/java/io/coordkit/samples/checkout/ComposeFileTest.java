@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("extended")
 class ComposeFileTest {
     private static final String OWN = "coordkit-samples";
 

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Three inventory services behind HAProxy restart one by one, each time while a step waits for a row. */
 @CoordkitServers
 @Tag("slow")
+@Tag("extended")
 class InventoriesBehindProxyTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final int SOME = 5;

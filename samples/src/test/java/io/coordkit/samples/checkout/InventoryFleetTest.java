@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("extended")
 class InventoryFleetTest {
     private static final String STORE = "etcd://127.0.0.1:2379";
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("extended")
 class LedgerTest {
     private static final List<String> WANTED = List.of("O-1", "O-2");
 

@@ -16,6 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The lock store of the sample can change while its data stays. */
 @Tag("slow")
+@Tag("extended")
 class LockStoreTest {
     private static final int ORDERS = TestSize.of(15, 30);
 

@@ -29,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs the sample on a MariaDB server, with an account that has a password and two databases. */
 @Tag("slow")
+@Tag("extended")
 class MySqlTest {
     private static final int ORDERS = TestSize.of(20, 80);
     private static final String PASSWORD = "s3cret;word'";

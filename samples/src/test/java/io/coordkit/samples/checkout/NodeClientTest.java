@@ -13,6 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** The client checks its arguments before it loads its libraries, so this test needs no {@code npm install}. */
 @Tag("slow")
+@Tag("extended")
 class NodeClientTest {
     @ParameterizedTest
     @CsvSource({"1.5, whole number", "2x, whole number", "18446744073709551617, whole number", "1 SKU-002 3, Usage"})

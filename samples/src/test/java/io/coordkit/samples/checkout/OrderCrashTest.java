@@ -24,6 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Kills the order service repeatedly while it places orders, each time a little later. */
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("slow")
+@Tag("extended")
 class OrderCrashTest {
     /** The number of orders that are sent again after each restart. */
     private static final int ORDERS = TestSize.of(20, 120);

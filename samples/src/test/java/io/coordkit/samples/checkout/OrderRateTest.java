@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("extended")
 class OrderRateTest {
     private final AtomicLong nanos = new AtomicLong(5);
     private final OrderRate rate = new OrderRate(nanos::get);

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Processes that a killed checkout left behind do not disturb the next one. */
 @Tag("slow")
+@Tag("extended")
 class OrphanTest {
     /** So many that a checkout is killed before it has placed all, even if this test stands still for a while. */
     private static final int TOO_MANY = 2_000;

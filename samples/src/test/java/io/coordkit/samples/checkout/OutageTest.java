@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** The circuit breaker of the order service while the inventory service is down. Both run in this process. */
 @Tag("slow")
+@Tag("extended")
 class OutageTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(4);
     private static final int WAITING = 8;

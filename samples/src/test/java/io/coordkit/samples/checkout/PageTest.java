@@ -21,6 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A user follows the tour of the sample on the page. */
 @Tag("slow")
+@Tag("extended")
 class PageTest {
     private static final Duration DRAIN = Duration.ofMinutes(2);
     private static final Path PICTURES = Path.of("target");

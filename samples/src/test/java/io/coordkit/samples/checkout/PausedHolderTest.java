@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("extended")
 class PausedHolderTest {
     private static final String LOCK = "product:SKU-001";
 

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** An order whose process ended after storing it and before starting its transaction. */
 @Tag("slow")
+@Tag("extended")
 class PendingOrderTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(2);
 

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Runs the sample on PostgreSQL. {@link MySqlTest} also checks the options. */
 @Tag("slow")
+@Tag("extended")
 class PostgreSqlTest {
     private static final PostgreSqlServer SERVER = Servers.shared().postgreSql();
     private static final int ORDERS = 30;
@@ -47,7 +48,7 @@ class PostgreSqlTest {
     @TempDir
     private Path directory = Path.of("unset");
 
-    /** In {@code make test}, {@link SeveralInventoriesTest} runs TCC on PostgreSQL. */
+    /** In {@code make test-extended}, {@link SeveralInventoriesTest} runs TCC on PostgreSQL. */
     @Test
     @Tag("soak")
     void severalInventories_balance() throws Exception {

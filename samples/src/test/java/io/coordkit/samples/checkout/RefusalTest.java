@@ -15,6 +15,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Every mistake in a call gives a one-line message and exit code 2. */
 @Tag("slow")
+@Tag("extended")
 class RefusalTest {
     @TempDir
     private Path directory = Path.of("unset");

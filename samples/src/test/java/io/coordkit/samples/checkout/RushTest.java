@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Many more orders at once than the order service can place in time. */
 @Tag("slow")
+@Tag("extended")
 class RushTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(4);
     private static final int ORDERS = TestSize.of(300, 10_000);

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("extended")
 class ServicePortsTest {
     @Test
     void reservedPorts_areNotReservedAgain_thoughNoServiceListens() throws IOException {

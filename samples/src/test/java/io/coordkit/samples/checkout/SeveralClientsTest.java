@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Services that were started separately, and several checkouts that use them at the same time. */
 @Tag("slow")
+@Tag("extended")
 class SeveralClientsTest {
     private static final int ORDERS = TestSize.of(16, 60);
     private static final int CONCURRENCY = 16;

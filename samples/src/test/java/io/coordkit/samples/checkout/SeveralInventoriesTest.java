@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @CoordkitServers
 @Tag("slow")
+@Tag("extended")
 class SeveralInventoriesTest {
     /** How long etcd keeps the address of a killed service. */
     private static final Duration LEASE = Duration.ofSeconds(10);

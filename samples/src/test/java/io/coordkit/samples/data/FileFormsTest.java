@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Reads the same table in the many forms in which people and spreadsheets save it. */
 @Tag("slow")
+@Tag("extended")
 class FileFormsTest {
     private static final long SEED = 4711;
     private static final Set<String> SKUS = Set.of("A-1", "B,2", "C;3");

@@ -26,12 +26,14 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Registers small gRPC servers in etcd and ZooKeeper, and calls them over a channel that finds them there. */
 @CoordkitServers(own = true)
+@Tag("extended")
 class DiscoveryTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final int SOME = 6;

@@ -6,9 +6,11 @@ import io.coordkit.samples.service.LockChoice;
 import io.coordkit.samples.service.LockStore;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The era rises when the lock store changes, and only then. */
+@Tag("extended")
 class FenceEraTest {
     private final JdbcConnectionPool database = JdbcConnectionPool.create("jdbc:h2:mem:", "", "");
 

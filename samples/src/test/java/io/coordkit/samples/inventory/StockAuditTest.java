@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("extended")
 class StockAuditTest {
     private static final int PRODUCTS = 2_000;
     private static final int RESERVATIONS = 20_000;

@@ -25,11 +25,13 @@ import java.util.function.Supplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jdbi.v3.core.Jdbi;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Deliveries and baskets on each kind of database. */
+@Tag("extended")
 class StockRoomTablesTest {
     enum Kind {
         H2(() -> "jdbc:h2:mem:stock-room"),

@@ -13,11 +13,13 @@ import java.util.Random;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.redisson.api.RedissonClient;
 
 /** How many calls pass within any window of one period, in memory and in Redis. */
+@Tag("extended")
 class ExactnessTest {
     private static final String LIMITS = """
             token-bucket:8/h,burst=4 | 11

@@ -18,12 +18,14 @@ import java.util.Optional;
 import java.util.UUID;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Databases of the first release, whose table of orders has no column for the kind of a cancellation. */
+@Tag("extended")
 class CancelKindColumnTest {
     @TempDir
     private Path directory = Path.of("unset");

@@ -18,6 +18,7 @@ import org.junit.jupiter.params.provider.FieldSource;
 
 @Timeout(600)
 @Tag("slow")
+@Tag("extended")
 class ScenariosTest {
     private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     private final PrintStream out = new PrintStream(bytes, true, StandardCharsets.UTF_8);

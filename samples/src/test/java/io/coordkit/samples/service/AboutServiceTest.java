@@ -9,9 +9,11 @@ import io.coordkit.testkit.server.Servers;
 import java.nio.file.Path;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 class AboutServiceTest {
     @Test
     void servicesThatDiffer_areBothNamed_andMariaDbIsNotCalledMySql(@TempDir Path directory) {

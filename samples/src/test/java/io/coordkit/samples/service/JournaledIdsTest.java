@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("slow")
+@Tag("extended")
 class JournaledIdsTest {
     private final AtomicLong nanos = new AtomicLong();
     private final AtomicLong last = new AtomicLong();

@@ -18,12 +18,14 @@ import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The archive of {@code make coordctl}, unpacked into a folder with a space in its name, and started by a link. */
+@Tag("extended")
 class ArchiveIT {
     private static final Path ARCHIVE = Path.of("target/coordctl.zip").toAbsolutePath();
 

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @CoordkitServers
+@Tag("extended")
 class DoctorDatabasesTest {
     private static Map<String, String> allParts(ScratchDatabase database, String url) {
         return new HashMap<>(Map.of(

@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Test;
 
 /** etcd and ZooKeeper. */
 @CoordkitServers
+@Tag("extended")
 class DoctorQuorumsTest {
     @Test
     void etcd_isNotWrittenTo_andItsRightsAreChecked(@CoordkitServers(own = true) EtcdServer etcd) throws Exception {

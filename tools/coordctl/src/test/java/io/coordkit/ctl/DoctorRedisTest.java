@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @CoordkitServers(own = true)
+@Tag("extended")
 class DoctorRedisTest {
     private static final String RIGHTS = "~shop:* &shop:* +@read +@write +@scripting +@pubsub +@connection +info +time";
 

@@ -13,6 +13,7 @@ import java.sql.SQLException;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -23,6 +24,7 @@ import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 
 /** doctor refuses the settings that the application's start refuses, and writes nothing. */
+@Tag("extended")
 class DoctorStartTest {
     private static Map<String, String> settings(String pairs, String database) {
         Map<String, String> settings = new HashMap<>();

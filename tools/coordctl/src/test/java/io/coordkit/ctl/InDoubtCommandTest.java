@@ -28,12 +28,14 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** What operators see and do in the databases of two-phase commit. */
+@Tag("extended")
 class InDoubtCommandTest {
     private final String gid = "move-" + UUID.randomUUID();
     private final String log = Store.H2.create();

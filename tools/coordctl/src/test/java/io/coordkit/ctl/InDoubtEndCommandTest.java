@@ -25,11 +25,13 @@ import java.util.concurrent.FutureTask;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jdbi.v3.core.Jdbi;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** An operator ends prepared branches, but never against the log. */
+@Tag("extended")
 class InDoubtEndCommandTest {
     private final String gid = "end-" + UUID.randomUUID();
     private final TxnShop shop = new TxnShop();

@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -39,6 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /** The commands {@code lock ls}, {@code show} and {@code release} on every store. */
 @CoordkitServers
+@Tag("extended")
 class LockCommandsTest {
     private static final Duration WAIT = Duration.ofMinutes(2);
 

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Real commands under locks in PostgreSQL. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("extended")
 class LockRunTest {
     /** Ignores SIGTERM, and has a child and an orphan that do the same. It writes the ids of all three. */
     private static final String STUBBORN = "trap '' TERM; orphan=$(sleep 600 >/dev/null & echo $!); sleep 600 &"

@@ -19,9 +19,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** An operator finds a message that blocks its key, and does what {@code message show} prints. */
+@Tag("extended")
 class MessageAdviceTest {
     private static final Duration SHORT = Duration.ofMillis(100);
     private static final String RESTART = "Restart the process in which a call hangs";

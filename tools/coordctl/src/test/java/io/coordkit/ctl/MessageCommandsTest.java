@@ -12,10 +12,12 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("extended")
 class MessageCommandsTest {
     private static List<String> ids(SagaShop shop, String options) {
         return values(shop.ctl(("message ls -o json " + options).split(" ", 0)).expect(ExitCode.DONE), "id");

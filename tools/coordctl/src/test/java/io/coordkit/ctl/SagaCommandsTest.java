@@ -15,12 +15,14 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 
+@Tag("extended")
 class SagaCommandsTest {
     private static List<String> ids(SagaShop shop, String options) {
         return values(shop.ctl(("saga ls -o json " + options).split(" ", 0)).expect(ExitCode.DONE), "id");

@@ -19,11 +19,13 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The advice for sagas whose process or participant dies, is busy, or is missing. Their counts are prepared. */
+@Tag("extended")
 class SagaProcessAdviceTest extends SagaOperator {
     SagaProcessAdviceTest() throws SQLException {}
 

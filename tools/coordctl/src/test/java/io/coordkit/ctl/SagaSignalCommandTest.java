@@ -23,10 +23,12 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An operator looks at sagas that wait, and runs the commands that {@code saga show} prints. */
+@Tag("extended")
 class SagaSignalCommandTest extends SagaOperator {
     private static final SagaSignal<Integer> PAID = SagaSignal.named(
             "paid",

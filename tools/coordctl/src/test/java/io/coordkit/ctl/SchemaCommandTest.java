@@ -35,11 +35,13 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 @CoordkitServers
+@Tag("extended")
 class SchemaCommandTest {
     @Test
     void onPostgreSql_allPartsStartWithoutTheRightToCreate(PostgreSqlServer server) throws Exception {

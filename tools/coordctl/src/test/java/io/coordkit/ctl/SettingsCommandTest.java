@@ -12,9 +12,11 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 import java.util.Properties;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 class SettingsCommandTest {
     @Test
     void stores_areThoseOfTheApplication_beforeAndAfterItsStart(@TempDir Path folder) throws Exception {

@@ -36,6 +36,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** An operator sees each stuck outside branch of {@code docs/production/runbook.md}, and follows the advice of coordctl. */
 @Tag("slow")
+@Tag("extended")
 class StuckBranchesTest extends BranchCases {
     private static final ParticipantType<String, String> TYPE = ParticipantType.of("card", Codec.text(), Codec.text());
 

@@ -33,6 +33,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import org.jdbi.v3.core.Jdbi;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -42,6 +43,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.xa.PGXADataSource;
 
 /** An operator sees the states of two-phase commit in {@code docs/production/runbook.md}, and does what coordctl prints. */
+@Tag("extended")
 class StuckPreparedBranchesTest {
     private final String gid = "move-" + UUID.randomUUID();
     private final TxnShop shop = new TxnShop();

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** An operator sees each stuck reservation of {@code docs/production/runbook.md}, and follows the advice of coordctl. */
 @Tag("slow")
+@Tag("extended")
 class StuckReservationsTest extends BranchCases {
     private final Jdbi jdbi = Jdbi.create(pool);
     private volatile boolean isRepaired;

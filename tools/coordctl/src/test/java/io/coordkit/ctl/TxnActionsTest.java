@@ -33,6 +33,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Operators retry and end transactions, from outside and in the application's own console. */
 @Tag("slow")
+@Tag("extended")
 class TxnActionsTest {
     private final TxnShop shop = new TxnShop();
 

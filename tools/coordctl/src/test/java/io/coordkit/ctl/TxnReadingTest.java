@@ -45,6 +45,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Reading a log from outside changes nothing, and works on every kind of log. */
 @Tag("slow")
+@Tag("extended")
 class TxnReadingTest {
     private final TxnShop shop = new TxnShop();
 

@@ -37,6 +37,7 @@ import org.junit.platform.testkit.engine.Events;
 
 /** Databases that break their promises make the rules about them fail. */
 @Tag("slow")
+@Tag("extended")
 class BrokenXaTest {
 
     /** A fault of a database, and the rules that detect it. */

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -28,6 +29,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * When the branch in the log's database commits with the decision, and when it is prepared instead. Either way, the
  * caller sees the same.
  */
+@Tag("extended")
 class LastResourceChoiceTest extends LastResourceFixture {
     @ParameterizedTest
     @ValueSource(

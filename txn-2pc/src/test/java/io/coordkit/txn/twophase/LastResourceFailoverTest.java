@@ -21,9 +21,11 @@ import java.util.concurrent.FutureTask;
 import java.util.function.BooleanSupplier;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The log's server has a synchronous standby. It is restarted, or it dies and the standby is promoted. */
+@Tag("extended")
 class LastResourceFailoverTest extends LastResourceFixture {
     private static final String WAITING = " FROM pg_stat_activity WHERE wait_event = 'SyncRep'";
     private static final String[] NO_WAIT_AND_NO_WARNING = {

@@ -11,10 +11,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A coordinator's process is killed before, during and after a last-resource commit, and is started again. */
+@Tag("extended")
 class LastResourceKillTest extends LastResourceFixture {
     static final String NAME = "mortal";
 

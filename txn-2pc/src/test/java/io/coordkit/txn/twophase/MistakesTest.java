@@ -65,6 +65,7 @@ import org.junit.platform.testkit.engine.Events;
  * <p>This class is public, because a changed class in another package calls {@link #kill}.
  */
 @Tag("slow")
+@Tag("extended")
 public class MistakesTest {
     private static final int AT_ONCE = 4;
 

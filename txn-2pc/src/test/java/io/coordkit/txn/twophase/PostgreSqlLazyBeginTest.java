@@ -20,11 +20,13 @@ import java.util.List;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** With a lazy begin, each branch still has its limits, and no other client gets them. */
+@Tag("extended")
 class PostgreSqlLazyBeginTest {
     private static final String LIMITS = "SELECT string_agg(setting, ' ' ORDER BY name) FROM pg_settings"
             + " WHERE name IN ('client_connection_check_interval', 'idle_in_transaction_session_timeout')";

@@ -10,6 +10,7 @@ import io.coordkit.txn.core.SqlTxnLog;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class PostgreSqlSwitchoverTest extends SwitchoverCases {
     PostgreSqlSwitchoverTest() {
         super(SqlEndpoint.postgreSql());

@@ -17,6 +17,7 @@ import java.sql.Statement;
 import java.util.UUID;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -25,6 +26,7 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What is special about XA on PostgreSQL, and a few faults. {@link PostgreSqlTwoPhaseTest} runs the contract, and
  * {@link PostgreSqlTwoPhaseCrashTest} many more faults.
  */
+@Tag("extended")
 class PostgreSqlXaTest extends CrashCases {
     @BeforeAll
     static void start() throws SQLException {

@@ -18,12 +18,14 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Measures how long another coordinator needs to end the branches of one whose process has died. */
 @Timeout(180)
+@Tag("extended")
 class TakeoverTest {
     private static final int ROUNDS = TestSize.of(1, 3);
     private static final int ATTEMPTS = 5;

@@ -44,6 +44,7 @@ import org.junit.jupiter.api.io.TempDir;
  * transaction reads it with locks. Each transfer is in both of its banks or in none, as answered. Source: the bank test
  * of Jepsen, Kyle Kingsbury.
  */
+@Tag("extended")
 class TwoPhaseBankTest {
     private static final long FUNDS = (long) BankTeller.BANKS * BankTeller.ACCOUNTS * BankTeller.FUNDS;
     private static final Duration ROUND = Duration.ofSeconds(5);

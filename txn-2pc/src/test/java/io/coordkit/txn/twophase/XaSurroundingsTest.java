@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Tag;
 /** Two-phase commit on the application's own schema and account. XA opens its own connections, so only the log is on a pool. */
 class XaSurroundingsTest {
     @Nested
+    @Tag("extended")
     class PostgreSql extends Cases {
         @Override
         protected SqlServer server() {
@@ -26,7 +27,6 @@ class XaSurroundingsTest {
     }
 
     @Nested
-    @Tag("variant")
     class MariaDb extends Cases {
         @Override
         protected SqlServer server() {

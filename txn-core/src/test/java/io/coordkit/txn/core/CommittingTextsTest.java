@@ -19,6 +19,7 @@ import org.junit.jupiter.api.Test;
  * Compares the search for committing statements with what real servers do. A text that ends the transaction must be
  * refused, or noticed afterwards. A valid text that leaves the transaction open must not be refused.
  */
+@Tag("extended")
 class CommittingTextsTest {
     private static final long SEED = Long.getLong("coordkit.texts.seed", 1);
     private static final int TEXTS = Integer.getInteger("coordkit.texts.count", 600);

@@ -13,6 +13,7 @@ import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Tag;
 
 @Tag("slow")
+@Tag("extended")
 class H2LocalWorkTest extends LocalWorkContract {
     private final JdbcDataSource dataSource = new JdbcDataSource();
 

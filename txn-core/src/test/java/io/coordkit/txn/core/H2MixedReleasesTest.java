@@ -19,6 +19,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.FieldSource;
 
 @Tag("slow")
+@Tag("extended")
 class H2MixedReleasesTest extends MixedReleasesContract {
     @TempDir
     private Path directory = Path.of("unset");

@@ -23,11 +23,13 @@ import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
 import org.jdbi.v3.core.Jdbi;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The log in databases, schemas and pools that are the application's. */
+@Tag("extended")
 class LogAsGuestTest {
     private final String name = "guest_" + UUID.randomUUID().toString().replace("-", "");
 

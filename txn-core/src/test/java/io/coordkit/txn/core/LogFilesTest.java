@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** Which damage to its files a log survives, and which it reports. */
 @Tag("slow")
+@Tag("extended")
 class LogFilesTest {
     private static final Duration LONG = Duration.ofMinutes(10);
 

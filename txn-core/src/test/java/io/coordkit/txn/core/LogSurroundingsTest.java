@@ -26,6 +26,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
 /** The transaction log on the application's own pool, schema and account. */
+@Tag("extended")
 class LogSurroundingsTest {
     @Nested
     class PostgreSql extends Cases {

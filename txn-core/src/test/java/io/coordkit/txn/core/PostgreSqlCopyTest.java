@@ -16,6 +16,7 @@ import java.sql.SQLTransactionRollbackException;
 import java.util.List;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.postgresql.PGConnection;
@@ -26,6 +27,7 @@ import org.postgresql.core.BaseConnection;
 
 /** The interfaces of PostgreSQL's driver on a borrowed connection. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+@Tag("extended")
 class PostgreSqlCopyTest {
     private static final String COPY_IN = "COPY items FROM STDIN";
 

@@ -15,9 +15,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The statements that run all the time read only the rows that they need, whatever the statistics say. */
+@Tag("extended")
 class PostgreSqlLargeLogTest {
     private final Connection connection = DriverManager.getConnection(Servers.shared()
             .postgreSql()

@@ -21,8 +21,10 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.jdbi.v3.core.Jdbi;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class PostgreSqlLocalWorkTest extends LocalWorkContract {
     /** The driver must use CALL for procedures. The server looks for deadlocks soon, because the tests cause some. */
     private final DataSource dataSource =

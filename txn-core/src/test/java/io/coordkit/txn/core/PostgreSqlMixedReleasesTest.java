@@ -3,8 +3,10 @@ package io.coordkit.txn.core;
 import io.coordkit.testkit.server.Servers;
 import java.util.UUID;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.postgresql.ds.PGSimpleDataSource;
 
+@Tag("extended")
 class PostgreSqlMixedReleasesTest extends MixedReleasesContract {
     @Override
     DataSource database() {

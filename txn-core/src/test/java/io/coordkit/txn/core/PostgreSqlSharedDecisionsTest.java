@@ -2,7 +2,9 @@ package io.coordkit.txn.core;
 
 import io.coordkit.testkit.server.Servers;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 
+@Tag("extended")
 class PostgreSqlSharedDecisionsTest extends SharedDecisionCases {
     @Override
     String newDatabase() {

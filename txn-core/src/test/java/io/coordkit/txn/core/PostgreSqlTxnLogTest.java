@@ -12,8 +12,10 @@ import io.coordkit.txn.spi.TxnProposal;
 import java.util.List;
 import java.util.UUID;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class PostgreSqlTxnLogTest extends SqlServerTxnLogContract {
     @BeforeAll
     static void start() {

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("extended")
 class AccessTest {
     private static final String OLD = "the-old-secret-of-all";
     private static final String NEW = "the-new-secret-of-all";

@@ -48,6 +48,7 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +57,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** The channel's clock stands still unless a test moves it, so connections age only on purpose. */
+@Tag("extended")
 class BalancedChannelTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final Duration MAX_AGE = Duration.ofSeconds(15);

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+@Tag("extended")
 class H2ChaosTest extends MessageChaos {
     private @Nullable JdbcConnectionPool pool;
 

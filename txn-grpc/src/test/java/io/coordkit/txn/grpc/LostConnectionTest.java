@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Test;
 
 /** A connection is lost without notice. Only the missing answers show it. */
 @Tag("slow")
+@Tag("extended")
 class LostConnectionTest {
     private static final TxnOrigin ORIGIN =
             new TxnOrigin("orders", "order/7", 3, Instant.ofEpochMilli(1_800_000_000_000L));

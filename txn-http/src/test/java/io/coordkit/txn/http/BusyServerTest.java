@@ -33,6 +33,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A server with calls that hang, with slow calls, and with many connections. */
 @Tag("slow")
+@Tag("extended")
 class BusyServerTest {
     private static final BranchEndpoint QUICK = call -> CompletableFuture.completedStage(Calls.DONE);
 

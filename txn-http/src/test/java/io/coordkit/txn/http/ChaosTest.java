@@ -20,6 +20,7 @@ import java.util.Random;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * choices of a run, set {@code coordkit.seed} to its printed seed.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
+@Tag("extended")
 class ChaosTest {
     private static final int CLIENTS = 8;
 

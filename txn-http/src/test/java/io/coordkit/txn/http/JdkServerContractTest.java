@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Coordkit's own participant, behind the JDK's server. */
 @Tag("slow")
+@Tag("extended")
 class JdkServerContractTest extends OverHttpContract {
     private static Effects database;
 

@@ -39,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** A real process gets SIGKILL while transactions with results wait at each of their points. Each is all or nothing. */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("slow")
+@Tag("extended")
 class KillTest {
     static final Duration TIMEOUT = Duration.ofMinutes(5);
     private static final Duration START = Duration.ofMinutes(2);

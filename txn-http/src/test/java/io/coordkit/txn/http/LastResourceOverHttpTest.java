@@ -25,10 +25,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jdbi.v3.core.Jdbi;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.xa.PGXADataSource;
 
 /** An XA participant and a TCC participant follow the decision that a branch in the log's database has committed. */
+@Tag("extended")
 class LastResourceOverHttpTest {
     /** The coordinator's calls of the second phase do not arrive for this gid, so the participants must ask. */
     private static final String UNTOLD = "untold";

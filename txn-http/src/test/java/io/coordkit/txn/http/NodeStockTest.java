@@ -24,10 +24,12 @@ import java.util.Map;
 import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowingConsumer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The stock service of examples/node, started and called as examples/README.md says. */
+@Tag("extended")
 class NodeStockTest {
     private static final String SECRET = "the-same-secret-on-both-sides";
     private static final ParticipantType<String, String> STOCK =

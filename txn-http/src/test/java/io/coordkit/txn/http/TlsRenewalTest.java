@@ -26,6 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 /** A tool replaces the files of a running server. The certificate named "client" plays the renewed one. */
 @Tag("slow")
+@Tag("extended")
 class TlsRenewalTest {
     private final TestCertificates files = TestCertificates.create();
     private KeyStore renewed;

@@ -34,10 +34,12 @@ import java.util.Map;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Transactions from properties, with TLS and client certificates in both directions. */
+@Tag("extended")
 class TlsTest {
     private static TestCertificates files;
 

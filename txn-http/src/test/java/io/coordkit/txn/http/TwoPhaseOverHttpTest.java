@@ -37,6 +37,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("slow")
+@Tag("extended")
 class TwoPhaseOverHttpTest {
     private static JdbcDataSource database() {
         JdbcDataSource source = new JdbcDataSource();

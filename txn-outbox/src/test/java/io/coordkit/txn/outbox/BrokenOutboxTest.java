@@ -22,6 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each fault makes its rule fail. A fault changes the statements of the outbox on H2, or the calls to it. */
 @Tag("slow")
+@Tag("extended")
 class BrokenOutboxTest {
     private static volatile Fault planted = Fault.M1_COMMITS_BY_ITSELF;
 

@@ -15,6 +15,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls that hang leave threads and connections to others. No test waits as long as the default time limit. */
 @Tag("slow")
+@Tag("extended")
 class DeliverySharesTest extends Deliveries {
     private static final String FAIL_ALL = "UPDATE coordkit_outbox SET failures = 1";
 

@@ -6,9 +6,11 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.outbox.Outbox;
 import java.sql.SQLException;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A hint names no key, so it starts a sweep from the first one. Behind many blocked keys, that sweep is expensive. */
+@Tag("extended")
 class HintsBehindBlockedKeysTest extends Deliveries {
     private static final String INSERT =
             "INSERT INTO coordkit_outbox (id, destination, message_key, created_ms, failures, due_ms, body_size, body) ";

@@ -24,11 +24,13 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** On PostgreSQL, the statement that reads a page also claims its new messages without keys. */
+@Tag("extended")
 class KeylessClaimsTest extends Deliveries {
     private static final Duration HOUR = Duration.ofHours(1);
     private static final String TAKE = "SKIP LOCKED";

@@ -13,9 +13,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The outbox's background work neither waits for the application's open transactions, nor disturbs them. */
+@Tag("extended")
 class OpenTransactionsTest {
     /** Shorter than MariaDB's wait for a locked row. */
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);

@@ -14,11 +14,13 @@ import java.sql.Statement;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Headers in new tables, and in those that a release has created. */
+@Tag("extended")
 class StoredHeadersTest extends Deliveries {
     private static final Map<String, String> LARGEST = Map.of("&", "\0\n".repeat(1_023) + "=");
     private static final List<String> TABLES = List.of("coordkit_outbox", "coordkit_outbox_skipped");

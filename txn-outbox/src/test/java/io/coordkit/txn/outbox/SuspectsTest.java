@@ -11,11 +11,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CopyOnWriteArrayList;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Messages whose processes have died. {@code DeadlyMessageTest} in the module compatibility kills real processes. */
+@Tag("extended")
 class SuspectsTest extends Deliveries {
 
     private static void die(HikariDataSource pool, int times) {

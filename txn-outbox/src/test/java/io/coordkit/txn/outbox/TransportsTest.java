@@ -53,6 +53,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @ParameterizedClass
 @ValueSource(strings = {"http", "grpc"})
 @Tag("slow")
+@Tag("extended")
 class TransportsTest {
     private static final String SECRET = "the-same-secret-on-both-sides";
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);

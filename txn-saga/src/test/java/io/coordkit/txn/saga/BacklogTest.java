@@ -15,10 +15,12 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
 /** The database's work for one saga grows neither with the backlog, nor with the number of processes that share it. */
+@Tag("extended")
 class BacklogTest {
     @RegisterExtension
     static final SagaDatabase DATABASE =

@@ -14,6 +14,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** Each fault makes its rule fail. */
 @Tag("slow")
+@Tag("extended")
 class BrokenSagasTest {
     private static volatile SagaFault planted = SagaFault.G1_ACCEPTS_ANOTHER_INPUT;
 

@@ -31,6 +31,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Calls that kill their process. A process counts as dead once it can no longer reach its database. */
 @Tag("slow")
+@Tag("extended")
 class DeathsTest extends StuckSagas {
     @RegisterExtension
     static final SagaDatabase DATABASE = h2();

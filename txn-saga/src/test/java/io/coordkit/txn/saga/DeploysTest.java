@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -32,6 +33,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * An order waits for its payment while the shop is deployed. The payment then comes, and the test follows the advice of
  * each message. In the end, the order must be shipped or refunded with the right amount.
  */
+@Tag("extended")
 class DeploysTest {
     private static final Duration LONG = Duration.ofMinutes(2);
 

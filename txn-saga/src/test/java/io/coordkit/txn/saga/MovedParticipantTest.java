@@ -12,6 +12,7 @@ import io.coordkit.txn.RefusedException;
 import java.sql.SQLException;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -19,6 +20,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** A participant is asked to compensate an action for which it has no guard row. */
 @CoordkitServers
+@Tag("extended")
 class MovedParticipantTest extends StuckSagas {
     @RegisterExtension
     static final SagaDatabase DATABASE = new SagaDatabase(() -> Servers.shared()

@@ -14,9 +14,11 @@ import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.Codec;
 import java.sql.SQLException;
 import java.util.UUID;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("extended")
 class PostgreSqlEngineTest extends WaitCases {
     @RegisterExtension
     static final SagaDatabase DATABASE =

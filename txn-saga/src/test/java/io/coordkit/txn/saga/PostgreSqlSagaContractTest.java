@@ -1,7 +1,9 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.testkit.server.Servers;
+import org.junit.jupiter.api.Tag;
 
+@Tag("extended")
 class PostgreSqlSagaContractTest extends SqlSagaRules {
     @Override
     String url() {

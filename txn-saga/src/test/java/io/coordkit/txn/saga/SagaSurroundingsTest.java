@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
 /** Sagas on the application's own pool, schema and account. */
+@Tag("extended")
 class SagaSurroundingsTest {
     @Nested
     class PostgreSql extends Cases {

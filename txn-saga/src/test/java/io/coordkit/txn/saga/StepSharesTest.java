@@ -28,11 +28,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** With default settings, steps that hang stop no other step. */
 @Timeout(120)
+@Tag("extended")
 class StepSharesTest {
     /** Five times the 3 s that the docs promise. */
     private static final Duration SOON = Duration.ofSeconds(15);

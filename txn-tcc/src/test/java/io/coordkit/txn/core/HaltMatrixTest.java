@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  */
 @Timeout(value = 10, unit = TimeUnit.MINUTES)
 @Tag("slow")
+@Tag("extended")
 class HaltMatrixTest {
     private static final int AT_ONCE = 3;
     private static final int ATTEMPTS = 3;

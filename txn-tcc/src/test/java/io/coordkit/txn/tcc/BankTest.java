@@ -5,8 +5,10 @@ import io.coordkit.testkit.server.MariaDbServer;
 import io.coordkit.testkit.server.SqlServer;
 import java.util.EnumSet;
 import java.util.Set;
+import org.junit.jupiter.api.Tag;
 
 /** On MariaDB. */
+@Tag("extended")
 class BankTest extends BankCases {
     @Override
     SqlServer startServer() {

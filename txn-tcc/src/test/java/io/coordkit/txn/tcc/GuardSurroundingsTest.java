@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 /** TCC participants on the application's own pool, schema and account. */
 class GuardSurroundingsTest {
     @Nested
+    @Tag("extended")
     class PostgreSql extends Cases {
         @Override
         protected SqlServer server() {
@@ -32,7 +33,6 @@ class GuardSurroundingsTest {
     }
 
     @Nested
-    @Tag("platform")
     class MariaDb extends Cases {
         @Override
         protected SqlServer server() {

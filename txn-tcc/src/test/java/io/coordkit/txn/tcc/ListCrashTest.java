@@ -10,11 +10,13 @@ import io.coordkit.testkit.server.SqlServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** A process with a coordinator and a participant dies in a list of confirms. Another one finishes its transaction. */
+@Tag("extended")
 class ListCrashTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(2);
     private static final int BRANCHES = 12;

@@ -2,9 +2,7 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.testkit.server.Servers;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 
-@Tag("platform")
 class MariaDbGuardTest extends SqlServerGuardContract {
     @BeforeAll
     static void start() {

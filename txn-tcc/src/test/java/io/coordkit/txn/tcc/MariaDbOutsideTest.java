@@ -2,10 +2,8 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.testkit.server.Servers;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("platform")
 class MariaDbOutsideTest extends OutsideCases {
     @RegisterExtension
     static final OutsideDatabase DATABASE =

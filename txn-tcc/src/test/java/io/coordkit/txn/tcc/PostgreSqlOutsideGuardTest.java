@@ -2,8 +2,10 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.testkit.server.Servers;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
+@Tag("extended")
 class PostgreSqlOutsideGuardTest extends ExternalCallGuardCases {
     @RegisterExtension
     static final OutsideDatabase DATABASE =

@@ -21,10 +21,12 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 
 /** The purge of a guard table with many rows. */
+@Tag("extended")
 class PostgreSqlPurgeTest {
     private static final Duration RETENTION = Duration.ofDays(1);
     private static final Duration SECOND = Duration.ofSeconds(1);

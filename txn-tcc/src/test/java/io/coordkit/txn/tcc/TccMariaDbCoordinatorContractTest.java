@@ -3,9 +3,7 @@ package io.coordkit.txn.tcc;
 import com.mysql.cj.jdbc.MysqlDataSource;
 import io.coordkit.testkit.server.Servers;
 import javax.sql.DataSource;
-import org.junit.jupiter.api.Tag;
 
-@Tag("variant")
 class TccMariaDbCoordinatorContractTest extends TccCoordinatorContractTest {
     @Override
     DataSource emptyDatabase(String name) {

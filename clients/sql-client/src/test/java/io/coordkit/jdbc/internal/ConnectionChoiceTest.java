@@ -16,6 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * connection can only be the spare one. <i>Joined</i> is the connection of the wrapper's open transaction.
  */
 @Tag("slow")
+@Tag("extended")
 @Execution(ExecutionMode.CONCURRENT)
 class ConnectionChoiceTest {
     @ParameterizedTest

@@ -24,6 +24,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -33,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Each step here adds a row to the table. Its last write raises the epoch in row 1, like the progress of a saga. */
 @Timeout(120)
+@Tag("extended")
 class LastWriteTest {
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
     private static final String EPOCH = "SELECT n FROM t WHERE id = 1";

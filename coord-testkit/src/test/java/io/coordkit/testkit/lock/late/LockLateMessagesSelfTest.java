@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 
 /** Rule L80 accepts a correct backend, and each of its checks finds a broken one. */
 @Tag("slow")
+@Tag("extended")
 class LockLateMessagesSelfTest {
     private static final int MOST_RUNS = 100;
 

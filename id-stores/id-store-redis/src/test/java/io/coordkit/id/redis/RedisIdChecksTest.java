@@ -15,10 +15,12 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Connections for ids, and servers that cannot keep the promises for ids. */
+@Tag("extended")
 class RedisIdChecksTest {
     private static final Settings FLOOR =
             new Settings("", Map.of("floor", "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;WRITE_DELAY=0"));

@@ -12,12 +12,14 @@ import io.coordkit.testkit.server.RedisServer;
 import java.time.Duration;
 import java.util.Map;
 import java.util.function.UnaryOperator;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /** Ranges and worker numbers continue after planned failovers. */
 @Execution(ExecutionMode.CONCURRENT)
+@Tag("extended")
 class RedisIdsFailoverTest {
 
     @Test

@@ -10,9 +10,11 @@ import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.RedisServer;
 import io.coordkit.testkit.server.Servers;
 import java.util.Properties;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The facade with a worker store in Redis, selected by its URI. */
+@Tag("extended")
 class RedisWorkerStoreTest {
     private static final RedisServer SERVER = Servers.shared().redis();
 

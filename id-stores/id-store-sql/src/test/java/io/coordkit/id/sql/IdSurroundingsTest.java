@@ -17,6 +17,7 @@ import org.junit.jupiter.api.Tag;
 /** Ranges and worker leases on the application's own pool, schema and account. */
 class IdSurroundingsTest {
     @Nested
+    @Tag("extended")
     class PostgreSql extends Cases {
         @Override
         protected SqlServer server() {
@@ -25,7 +26,6 @@ class IdSurroundingsTest {
     }
 
     @Nested
-    @Tag("variant")
     class MariaDb extends Cases {
         @Override
         protected SqlServer server() {

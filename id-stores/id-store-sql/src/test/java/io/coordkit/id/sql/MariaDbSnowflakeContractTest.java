@@ -2,9 +2,7 @@ package io.coordkit.id.sql;
 
 import io.coordkit.testkit.id.ConfiguredIdsContract;
 import io.coordkit.testkit.server.Servers;
-import org.junit.jupiter.api.Tag;
 
-@Tag("platform")
 class MariaDbSnowflakeContractTest extends ConfiguredIdsContract {
     MariaDbSnowflakeContractTest() {
         super("snowflake", workersFrom(Servers.shared().mariaDb().createDatabase("snowflakes")));

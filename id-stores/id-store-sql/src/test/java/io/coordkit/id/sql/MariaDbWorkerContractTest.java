@@ -2,9 +2,7 @@ package io.coordkit.id.sql;
 
 import io.coordkit.testkit.server.Servers;
 import org.junit.jupiter.api.BeforeAll;
-import org.junit.jupiter.api.Tag;
 
-@Tag("platform")
 class MariaDbWorkerContractTest extends SqlServerWorkerContract {
     @BeforeAll
     static void start() {

@@ -7,6 +7,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
+@Tag("extended")
 class PostgreSqlRangeContractTest {
     private static PostgreSqlServer server;
 

@@ -7,8 +7,10 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class EtcdHistoryTest {
     private static final ByteSequence KEY = ByteSequence.from(new byte[] {1});
 

@@ -26,6 +26,7 @@ import org.springframework.core.env.SystemEnvironmentPropertySource;
 
 /** Random files, imports, profiles and variables, read by coordctl and by Spring Boot's own loader. */
 @Tag("slow")
+@Tag("extended")
 @Timeout(1800) // for the rounds at full size
 class SpringLoaderTest {
     private static final int ROUNDS = TestSize.of(25, 1_000);

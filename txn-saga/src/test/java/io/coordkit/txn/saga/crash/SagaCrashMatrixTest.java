@@ -28,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
  * crash finds the points. By default, both are killed once, for one shape of sagas.
  */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Tag("extended")
 class SagaCrashMatrixTest {
     static final Duration MAX_WAIT = Duration.ofMinutes(3);
 

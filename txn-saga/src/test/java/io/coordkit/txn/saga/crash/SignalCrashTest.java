@@ -29,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * these. The seed decides the stops and the delays, but not the order of threads.
  */
 @Timeout(value = 30, unit = TimeUnit.MINUTES)
+@Tag("extended")
 class SignalCrashTest {
     static final Duration MAX_WAIT = Duration.ofMinutes(3);
 

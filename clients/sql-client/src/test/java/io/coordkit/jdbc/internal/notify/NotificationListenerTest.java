@@ -23,10 +23,12 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The connection on which a process hears of hints. {@code ReleaseListenerTest} has the cases of locks. */
 @CoordkitServers
+@Tag("extended")
 class NotificationListenerTest {
     private final Semaphore woken = new Semaphore(0);
     private HintedDatabase database;

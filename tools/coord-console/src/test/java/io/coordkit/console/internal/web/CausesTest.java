@@ -25,12 +25,14 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.assertj.core.groups.Tuple;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Many items with one cause hide no other cause. In {@code make soak}, they are 100,000 of each kind. */
+@Tag("extended")
 class CausesTest {
     private static final int COPIES = TestSize.of(1_100, 100_000);
     private static final long MANY = COPIES + 1L;

@@ -31,6 +31,7 @@ import org.openqa.selenium.Keys;
 
 /** An operator uses the page in Chromium. */
 @Tag("slow")
+@Tag("extended")
 class ConsolePageTest extends InBrowser {
     private static final Duration FINE = Duration.ZERO;
     private static final String MARKUP = "<img src=x onerror=alert(1)>&#?";

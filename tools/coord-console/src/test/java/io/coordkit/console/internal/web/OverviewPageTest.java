@@ -22,11 +22,13 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.openqa.selenium.Keys;
 
 /** The overview, the tabs, and a proxy in front of them, in Chromium. */
+@Tag("extended")
 class OverviewPageTest extends InBrowser {
     @Test
     void attention_isOldestFirst_andStoresThatAreDownHideNothing() throws Exception {

@@ -21,11 +21,13 @@ import java.io.IOException;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** While an operator reads a page, Coordkit repeats the failed call. Only a real change refuses the operator's action. */
+@Tag("extended")
 class RoutineRepeatsTest {
     private static String seen(Section section, String key) throws InterruptedException {
         return section.show(key).orElseThrow().row().seen();

@@ -29,6 +29,7 @@ import org.openqa.selenium.Keys;
 
 /** An operator follows the page of an item in Chromium. The business tables show whether that was right. */
 @Tag("slow")
+@Tag("extended")
 class WorkByHandTest extends ByVisibleWords {
     private static final String MISTYPED = "{\"id\": \"ch_1\", \"amount\": 19990}";
     private static final String RECEIPT = "{\"id\": \"ch_1\", \"cents\": 19990}";
