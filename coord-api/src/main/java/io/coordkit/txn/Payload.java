@@ -4,6 +4,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Arrays;
 import java.util.HexFormat;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The data that a coordinator passes to a participant with every call about a branch. A branch is one participant's
@@ -14,6 +15,9 @@ public final class Payload {
     public static final int MAX_BYTES = 1 << 20;
 
     private final byte[] bytes;
+
+    /** Computed at its first use. Threads that race store the same text. */
+    private @Nullable String sha256;
 
     private Payload(byte[] bytes) {
         this.bytes = bytes;
@@ -43,8 +47,17 @@ public final class Payload {
 
     /** Returns the SHA-256 hash of the bytes, as 64 lower-case hexadecimal digits. */
     public String sha256() {
+        String known = sha256;
+        if (known == null) {
+            known = HexFormat.of().formatHex(digest());
+            sha256 = known;
+        }
+        return known;
+    }
+
+    private byte[] digest() {
         try {
-            return HexFormat.of().formatHex(MessageDigest.getInstance("SHA-256").digest(bytes));
+            return MessageDigest.getInstance("SHA-256").digest(bytes);
         } catch (NoSuchAlgorithmException e) {
             throw new IllegalStateException("Every Java platform has SHA-256", e);
         }

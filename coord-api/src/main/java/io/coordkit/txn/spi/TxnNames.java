@@ -91,10 +91,20 @@ public final class TxnNames {
 
     private static String check(String field, String value, int max) {
         // Databases may cut long names silently. They may also ignore case, accents or trailing blanks in comparisons.
-        if (value.isEmpty() || value.length() > max || !value.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
+        if (value.isEmpty() || value.length() > max || !isPrintableAscii(value)) {
             throw new IllegalArgumentException(field + " must be 1 to " + max
                     + " printable ASCII characters without spaces, was '" + LogText.excerpt(value) + "'");
         }
         return value;
+    }
+
+    /** Without a stream, because each call of a participant checks several names. */
+    private static boolean isPrintableAscii(String value) {
+        for (int i = 0; i < value.length(); i++) {
+            if (value.charAt(i) <= ' ' || value.charAt(i) >= 0x7f) {
+                return false;
+            }
+        }
+        return true;
     }
 }
