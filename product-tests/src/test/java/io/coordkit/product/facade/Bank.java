@@ -15,6 +15,8 @@ import io.coordkit.txn.tcc.TccSteps;
 import io.coordkit.txn.twophase.XaDatabase;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.LongStream;
 import javax.sql.DataSource;
@@ -37,7 +39,14 @@ final class Bank {
     private final Coordkit kit;
 
     /** @param pool the database {@code north}, which also has the transaction log and the IDs */
-    Bank(Mode mode, Journal journal, String lockUri, DataSource pool, XADataSource north, XADataSource south) {
+    Bank(
+            Mode mode,
+            Stack stack,
+            Journal journal,
+            String lockUri,
+            DataSource pool,
+            XADataSource north,
+            XADataSource south) {
         this.mode = mode;
         this.journal = journal;
         CoordkitSetup setup = Coordkit.on(pool)
@@ -47,7 +56,9 @@ final class Bank {
                 .participant(CREDIT, steps(false))
                 .xaDatabase("north", north)
                 .xaDatabase("south", south);
-        mode.settings.forEach(setup::set);
+        Map<String, String> settings = new HashMap<>(mode.settings);
+        settings.putAll(stack.settings());
+        settings.forEach(setup::set);
         this.kit = setup.open();
     }
 

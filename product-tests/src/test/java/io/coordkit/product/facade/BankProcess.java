@@ -49,18 +49,19 @@ final class BankProcess {
     private final Semaphore goOn = new Semaphore(0);
     private volatile boolean isStopping;
 
-    private BankProcess(Mode mode, Journal journal, String lockUri, String north, String south) {
+    private BankProcess(Mode mode, Stack stack, Journal journal, String lockUri, String north, String south) {
         this.mode = mode;
         this.journal = journal;
         pool.setJdbcUrl(north);
-        bank = new Bank(mode, journal, lockUri, pool, Database.xa(north), Database.xa(south));
+        bank = new Bank(
+                mode, stack, journal, lockUri, pool, Database.xa(stack.adapt(north)), Database.xa(stack.adapt(south)));
     }
 
-    /** The arguments are the mode, the folder, a name, a seed, the lock URI, and the URLs of both databases. */
+    /** The arguments are the mode, the folder, a name, a seed, the lock URI, the URLs of both databases, and the stack. */
     public static void main(String[] args) {
         try {
             Journal journal = new Journal(Path.of(args[1]), args[2]);
-            new BankProcess(Mode.valueOf(args[0]), journal, args[4], args[5], args[6])
+            new BankProcess(Mode.valueOf(args[0]), Stack.valueOf(args[7]), journal, args[4], args[5], args[6])
                     .serve(new Random(Long.parseLong(args[3])));
         } catch (IOException | InterruptedException | RuntimeException e) {
             e.printStackTrace(System.out);

@@ -38,6 +38,7 @@ final class Machine implements AutoCloseable {
             URI uri = URI.create(url.substring("jdbc:".length()));
             arguments.add(mode.adapt(url.replace(uri.getAuthority(), proxyTo(uri.getPort()))));
         }
+        arguments.add(stores.stack.name());
         this.process = ChildJvm.startOn(setup.classPath(), BankProcess.class, log, arguments.toArray(String[]::new));
     }
 

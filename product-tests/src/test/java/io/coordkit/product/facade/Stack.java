@@ -5,12 +5,14 @@ import io.coordkit.testkit.server.RedisServer;
 import io.coordkit.testkit.server.TestServer;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 
 /** A database and a lock store. */
 public enum Stack {
     MYSQL_REDIS("MySQL with Redis", "redis"),
     MYSQL_REDLOCK("MySQL with Redlock", "redlock"),
     MYSQL_ETCD("MySQL with etcd", "etcd"),
+    MYSQL_LAST_RESOURCE("MySQL with Redis and last-resource commit", "redis"),
     POSTGRESQL_REDIS("PostgreSQL with Redis", "redis"),
     /** For the tests of the contract itself, which must need no Docker. */
     MARIADB_REDIS("MariaDB with Redis", "redis");
@@ -28,6 +30,17 @@ public enum Stack {
         return name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
+    /** They replace those of the {@link Mode}. Last-resource commit needs a lease as long as the timeout. */
+    Map<String, String> settings() {
+        return this == MYSQL_LAST_RESOURCE
+                ? Map.of("coordkit.two-phase.last-resource-on-mysql", "true", "coordkit.two-phase.lease", "10s")
+                : Map.of();
+    }
+
+    String adapt(String xaUrl) {
+        return this == MYSQL_LAST_RESOURCE ? xaUrl + "&allowMultiQueries=true" : xaUrl;
+    }
+
     /** MariaDB counts too. */
     boolean isMySql() {
         return this != POSTGRESQL_REDIS;
@@ -36,7 +49,7 @@ public enum Stack {
     /** As in the quick starts, Redis has no persistence. So a restart loses its locks. */
     List<? extends TestServer> startLockServers() {
         return switch (this) {
-            case MYSQL_REDIS, POSTGRESQL_REDIS, MARIADB_REDIS -> List.of(RedisServer.start());
+            case MYSQL_REDIS, MYSQL_LAST_RESOURCE, POSTGRESQL_REDIS, MARIADB_REDIS -> List.of(RedisServer.start());
             case MYSQL_REDLOCK -> RedisServer.startSeveral(3);
             case MYSQL_ETCD -> List.of(EtcdServer.start());
         };

@@ -4,7 +4,7 @@ import io.coordkit.txn.Outcome;
 import io.coordkit.txn.coordinator.internal.BegunRun;
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
 import io.coordkit.txn.coordinator.internal.DecisionWriter;
-import io.coordkit.txn.core.internal.LogLocation;
+import io.coordkit.txn.coordinator.internal.LocatedLog;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import io.coordkit.txn.twophase.internal.database.XaBranch;
@@ -48,7 +48,7 @@ sealed interface CommitPlan<T> {
     }
 
     /** All other branches prepare. Then the one in the log's database commits together with the decision. */
-    record WithLastResource<T>(List<TxnBranch> branches, LastResource last, LogLocation log) implements CommitPlan<T> {
+    record WithLastResource<T>(List<TxnBranch> branches, LastResource last, LocatedLog log) implements CommitPlan<T> {
         @Override
         public BegunRun<T> begin(XaTransaction tx, CoordinatorEngine coordinator) {
             return coordinator.begin(tx.gid(), tx.start(), branches, coordinator.writerIn(last, log));

@@ -4,7 +4,7 @@ import static java.util.Objects.requireNonNull;
 
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
 import io.coordkit.txn.coordinator.internal.DecisionWriter;
-import io.coordkit.txn.core.internal.LogLocation;
+import io.coordkit.txn.coordinator.internal.LocatedLog;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.twophase.internal.database.VotePlan;
 import io.coordkit.txn.twophase.internal.database.XaBranch;
@@ -64,17 +64,16 @@ record CommitPlanner(
         List<XaBranch> others = new ArrayList<>(tx.inDatabases());
         boolean workFollows = withWork != null || all.size() > others.size();
         VotePlan prepare = VotePlan.prepare(tx::timeLeft, keepLocks && workFollows);
-        Optional<LogLocation> location =
-                lastResource && withWork == null ? coordinator.logLocation(all) : Optional.empty();
+        Optional<LocatedLog> located = lastResource && withWork == null ? coordinator.logFor(all) : Optional.empty();
         for (XaBranch branch : tx.inDatabases()) {
-            if (location.isPresent() && branch.canDecideIn(location.get())) {
+            if (located.isPresent() && branch.canDecideIn(located.get(), tx.timeLeft())) {
                 others.remove(branch);
                 LastResource last = new LastResource(branch);
-                if (finish(branch, VotePlan.decideOnThisThread(tx::timeLeft, last::insert, last::isAbandoned))) {
+                if (finish(branch, VotePlan.decideOnThisThread(tx::timeLeft, last, last::isAbandoned))) {
                     // The caller would only wait for a single vote. With more, it must stay free to notice a refusal.
                     VotePlan vote = all.size() == 2 ? VotePlan.prepareOnThisThread(tx::timeLeft) : prepare;
                     others.forEach(other -> finish(other, vote));
-                    return new CommitPlan.WithLastResource<>(all, last, location.get());
+                    return new CommitPlan.WithLastResource<>(all, last, located.get());
                 }
             }
         }

@@ -2,6 +2,7 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.txn.twophase.internal.database.CoordinatorOptions;
 import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -23,14 +24,13 @@ final class DatabaseOpener {
      *
      * @param schemas the settings for the schemas of Coordkit's tables, by the name of the database
      * @param logIdentity the random id of the coordinator's transaction log
-     * @param lazyBegin see {@link TwoPhaseCoordinator.Builder#lazyBegin}
      * @param opened gets each database that could be opened, by name; the caller closes them, also after a failure
      */
     static void openAll(
             Collection<XaDatabase> databases,
             Map<String, String> schemas,
             String logIdentity,
-            boolean lazyBegin,
+            CoordinatorOptions options,
             PartContext context,
             Map<String, OpenDatabase> opened) {
         Threads threads = Threads.ofOpener();
@@ -42,7 +42,7 @@ final class DatabaseOpener {
                                         database,
                                         logIdentity,
                                         Optional.ofNullable(schemas.get(database.name())),
-                                        lazyBegin,
+                                        options,
                                         context)),
                         task -> threads.start("coordkit-2pc-open-" + database.name(), task)))
                 .toList();

@@ -64,6 +64,7 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
                 builder.lazyBegin();
             }
             builder.lastResource(TwoPhaseSetting.LAST_RESOURCE.get(settings));
+            builder.lastResourceOnMySql(TwoPhaseSetting.LAST_RESOURCE_ON_MYSQL.get(settings));
             builder.keepLocks(TwoPhaseSetting.KEEP_LOCKS.get(settings));
             Optional<String> schema = StoreSetting.SCHEMA.find(settings);
             Settings databases = settings.below("databases");

@@ -23,6 +23,7 @@ import io.coordkit.txn.internal.SingleRuns;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.TxnNames;
 import io.coordkit.txn.twophase.internal.database.BranchXid;
+import io.coordkit.txn.twophase.internal.database.CoordinatorOptions;
 import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.time.Duration;
 import java.util.Deque;
@@ -199,6 +200,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
         private Duration resolveAfter = Duration.ofSeconds(30);
         private boolean lazyBegin;
         private boolean lastResource = TwoPhaseSetting.LAST_RESOURCE.byDefault();
+        private boolean lastResourceOnMySql = TwoPhaseSetting.LAST_RESOURCE_ON_MYSQL.byDefault();
         private boolean keepLocks = TwoPhaseSetting.KEEP_LOCKS.byDefault();
 
         private Builder() {
@@ -305,6 +307,17 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
         }
 
         /**
+         * Sets whether {@link #lastResource} also applies to a log in MySQL 8.0.30 or later, which it does not by default.
+         * The URL of each MySQL {@code XADataSource} needs {@code allowMultiQueries=true}, so that each vote takes one
+         * round trip. A database that lacks that option, or is on MariaDB or an older server, causes a warning, and its
+         * branches are prepared as usual. So is a transaction that has more time left than the {@link #lease}.
+         */
+        public Builder lastResourceOnMySql(boolean isUsed) {
+            lastResourceOnMySql = isUsed;
+            return this;
+        }
+
+        /**
          * Sets whether a MySQL branch that has changed nothing keeps its row locks until the decision, which it does by
          * default. If local work or a participant follows the body, each MySQL branch writes a marker row for that. Set
          * false only if none of them relies on rows that the body has locked without changing them.
@@ -344,16 +357,17 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
             }
             Map<String, OpenDatabase> opened = new ConcurrentHashMap<>();
             OnePhaseCommit outcomes = onePhase ? new OnePhaseCommit() : null;
+            CoordinatorOptions options = new CoordinatorOptions(lazyBegin, lastResource && lastResourceOnMySql);
             try {
                 CoordinatorEngine coordinator = startEngine(identity -> {
-                    DatabaseOpener.openAll(databases.values(), schemas, identity, lazyBegin, context, opened);
+                    DatabaseOpener.openAll(databases.values(), schemas, identity, options, context, opened);
                     if (outcomes != null) {
                         opened.values().forEach(outcomes::add);
                     }
                     return opened;
                 });
                 if (lastResource && !opened.isEmpty()) {
-                    coordinator.locateLog();
+                    coordinator.locateLog(lastResourceOnMySql);
                 }
                 SystemScheduler scheduler = new SystemScheduler("coordkit-2pc-timer");
 

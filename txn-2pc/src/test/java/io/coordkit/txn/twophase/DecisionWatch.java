@@ -3,7 +3,7 @@ package io.coordkit.txn.twophase;
 import java.util.List;
 import org.jdbi.v3.core.Jdbi;
 
-/** Lets PostgreSQL note who inserts each commit into a log: a branch by last-resource commit, or the log itself. */
+/** Lets the server note who inserts each commit into a log: a branch by last-resource commit, or the log itself. */
 final class DecisionWatch {
     private final Jdbi database;
 
@@ -19,6 +19,16 @@ final class DecisionWatch {
                             + " RETURN NULL; END $$");
             db.execute("CREATE TRIGGER watch AFTER INSERT ON coordkit_txn_log FOR EACH ROW WHEN (NEW.state = 1)"
                     + " EXECUTE FUNCTION watch()");
+        });
+    }
+
+    /** Creates the table {@code watched} on MySQL. Only the connections of branches hold such a named lock. */
+    static void onMySql(String url) {
+        Jdbi.create(url).useHandle(db -> {
+            db.execute("CREATE TABLE watched (gid VARBINARY(200), by_branch INT)");
+            db.execute(
+                    "CREATE TRIGGER watch AFTER INSERT ON coordkit_txn_log FOR EACH ROW INSERT INTO watched SELECT"
+                            + " NEW.gid, IS_USED_LOCK(CONCAT('ck2p ', CONNECTION_ID())) IS NOT NULL FROM DUAL WHERE NEW.state = 1");
         });
     }
 

@@ -333,19 +333,17 @@ final class FragileProcess {
                     if (answer instanceof PreparedStatement statement) {
                         return around(statement, (String) arguments[0], connection, kill);
                     }
-                    return isPostgreSql && answer instanceof Statement statement
-                            ? around(statement, connection, kill)
-                            : answer;
+                    return answer instanceof Statement statement ? around(statement, connection, kill) : answer;
                 });
     }
 
-    /** Returns the XA call for which Coordkit sends this statement to PostgreSQL; empty for other statements. */
+    /** Returns the XA call for which Coordkit sends this statement without the driver's help; empty for other statements. */
     private static String xaCall(String sql) {
         if (sql.startsWith("SET LOCAL idle_in_transaction_session_timeout")) {
             return "XAResource.start";
-        } else if (sql.contains("PREPARE TRANSACTION '")) {
+        } else if (sql.contains("PREPARE TRANSACTION '") || sql.contains("; XA PREPARE ")) {
             return "XAResource.prepare";
-        } else if (sql.contains("; SAVEPOINT coordkit_decision;")) {
+        } else if (sql.contains("; SAVEPOINT coordkit_decision;") || sql.contains(" ONE PHASE; ")) {
             return DECIDING_COMMIT;
         }
         return sql.contains("pg_prepared_xacts") ? "XAResource.recover" : "";

@@ -22,26 +22,33 @@ import javax.sql.XAConnection;
 import javax.sql.XADataSource;
 import javax.transaction.xa.XAResource;
 import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** On two MySQL 9 servers, each test with databases of its own. */
 @Tag("conformance")
 class MySqlTwoPhaseTest extends TwoPhaseContract {
-    private static final List<MySqlServer> SERVERS = List.of(Servers.shared().mySql(), MySqlServer.start());
+    @SuppressWarnings("NullAway.Init")
+    private static List<MySqlServer> servers;
 
     private static int databases;
 
+    @BeforeAll
+    static void start() {
+        servers = List.of(Servers.shared().mySql(), MySqlServer.start());
+    }
+
     @AfterAll
     static void stop() {
-        SERVERS.get(1).close();
+        servers.get(1).close();
     }
 
     @Override
     XADataSource database() {
         int number = databases++;
         MysqlXADataSource source = new MysqlXADataSource();
-        source.setUrl(SERVERS.get(number % SERVERS.size()).createDatabase("two_phase_" + number));
+        source.setUrl(servers.get(number % servers.size()).createDatabase("two_phase_" + number));
         return source;
     }
 
@@ -79,14 +86,15 @@ class MySqlTwoPhaseTest extends TwoPhaseContract {
 
     @Test
     void anAccountThatMayNotSeeWhatIsPrepared_isRefusedAtTheStart_untilItMay() throws SQLException {
-        String url = SERVERS.get(0).createDatabase("blind");
+        String url = servers.get(0).createDatabase("blind" + databases);
         MysqlXADataSource source = new MysqlXADataSource();
         source.setUrl(url.replaceFirst("user=[^&]*", "user=blind").replaceFirst("password=[^&]*", "password=blind")
                 + "&allowPublicKeyRetrieval=true");
         XaDatabase shop = XaDatabase.of("shop", source);
         try (Connection root = DriverManager.getConnection(url)) {
-            execute(root, "CREATE USER IF NOT EXISTS blind IDENTIFIED BY 'blind'");
-            execute(root, "GRANT ALL ON blind.* TO blind");
+            execute(root, "DROP USER IF EXISTS blind");
+            execute(root, "CREATE USER blind IDENTIFIED BY 'blind'");
+            execute(root, "GRANT ALL ON blind" + databases + ".* TO blind");
             assertThatThrownBy(() -> OpenDatabase.open(shop, "default"))
                     .isInstanceOf(ConfigurationException.class)
                     .hasMessageContainingAll("'shop'", "GRANT XA_RECOVER_ADMIN ON *.*");
@@ -97,15 +105,15 @@ class MySqlTwoPhaseTest extends TwoPhaseContract {
 
     @Test
     void anAccountThatMayNotDeleteTheMarkerRow_commits_andLeavesNoRow() throws Exception {
-        String url = SERVERS.get(0).createDatabase("marker");
+        String url = servers.get(0).createDatabase("marker" + databases);
         try (Connection root = DriverManager.getConnection(url)) {
             execute(root, "CREATE USER IF NOT EXISTS clerk IDENTIFIED BY 'clerk'");
-            execute(root, "GRANT ALL ON marker.* TO clerk");
+            execute(root, "GRANT ALL ON marker" + databases + ".* TO clerk");
             execute(root, "GRANT XA_RECOVER_ADMIN ON *.* TO clerk");
             XADataSource source =
                     XaSources.of(url.replaceFirst("user=root&password=[^&]*", "user=clerk&password=clerk"));
             TwoPhase coordinator = open(builder("first").database(XaDatabase.of("marker", source)));
-            execute(root, "REVOKE DELETE ON marker.* FROM clerk");
+            execute(root, "REVOKE DELETE ON marker" + databases + ".* FROM clerk");
 
             coordinator
                     .begin(gid)

@@ -7,6 +7,7 @@ import io.coordkit.testkit.Crowd;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TestSize;
 import io.coordkit.testkit.TooLate;
+import io.coordkit.testkit.server.MySqlServer;
 import io.coordkit.testkit.server.SqlServer;
 import io.coordkit.testkit.server.UrlDataSource;
 import io.coordkit.testkit.txn.MissedPoint;
@@ -52,6 +53,7 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
+import javax.sql.XADataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.jdbi.v3.core.Jdbi;
 import org.jspecify.annotations.Nullable;
@@ -73,23 +75,34 @@ abstract class TwoPhaseCrashCases extends CrashCases {
 
     private static final int AT_ONCE = 8;
     private static final Duration LEASE = Duration.ofSeconds(1);
-    private static final Duration MAX_WAIT = LEASE.multipliedBy(30);
     private static final Point NOWHERE = new Point("nothing", false, Victim.MESSAGE);
     private static final AtomicInteger RUNS = new AtomicInteger();
     private static final Map<String, Set<String>> PASSED = new ConcurrentHashMap<>();
     private static Supplier<LogDatabase> logs = LogDatabase::embedded;
+    private static boolean lastResourceOnMySql;
 
     /** Before all tests; they end after them. */
     static void startOn(SqlServer first, SqlServer second) throws SQLException {
         open(first, second);
         PASSED.clear();
         logs = LogDatabase::embedded;
+        lastResourceOnMySql = false;
     }
 
-    /** The same for last-resource commit, on PostgreSQL. */
+    /** The same for last-resource commit. */
     static void startWithLogsInFirstDatabase(SqlServer first, SqlServer second) throws SQLException {
         startOn(first, second);
         logs = LogDatabase::inFirstDatabase;
+        lastResourceOnMySql = first instanceof MySqlServer;
+    }
+
+    /** On MySQL, a transaction commits with its last resource only if its timeout of 10 s is within the lease. */
+    private static Duration lease() {
+        return lastResourceOnMySql ? Duration.ofSeconds(10) : LEASE;
+    }
+
+    private static Duration maxWait() {
+        return lease().multipliedBy(5).plusSeconds(25);
     }
 
     /** The course of a transaction. */
@@ -174,7 +187,9 @@ abstract class TwoPhaseCrashCases extends CrashCases {
             String schema = "log" + RUNS.incrementAndGet();
             String url = databases().url(0);
             Jdbi.create(url).useHandle(handle -> handle.execute("CREATE SCHEMA " + schema));
-            return new LogDatabase(new UrlDataSource(url + "&currentSchema=" + schema), () -> {}, () -> {});
+            String own =
+                    lastResourceOnMySql ? url.replace("/db0?", "/" + schema + "?") : url + "&currentSchema=" + schema;
+            return new LogDatabase(new UrlDataSource(own), () -> {}, () -> {});
         }
 
         static LogDatabase on(SqlServer server) {
@@ -244,7 +259,8 @@ abstract class TwoPhaseCrashCases extends CrashCases {
                     .log(by.around(log, logDatabase.blow()))
                     .home(gid)
                     .name(name)
-                    .lease(LEASE)
+                    .lease(lease())
+                    .lastResourceOnMySql(lastResourceOnMySql)
                     .callTimeout(Duration.ofSeconds(15))
                     .scanEvery(Duration.ofMillis(100))
                     .participant("unwilling", unwilling);
@@ -256,8 +272,9 @@ abstract class TwoPhaseCrashCases extends CrashCases {
             }
             for (int i = 0; i < own(); i++) {
                 SqlServer server = databases().server(i);
-                builder.database(
-                        CrashDatabases.database(i, by.around(databases().source(i), () -> blow.accept(server))));
+                XADataSource source =
+                        XaSources.of(databases().url(i) + (lastResourceOnMySql ? "&allowMultiQueries=true" : ""));
+                builder.database(CrashDatabases.database(i, by.around(source, () -> blow.accept(server))));
             }
             return builder.open();
         }
@@ -373,7 +390,7 @@ abstract class TwoPhaseCrashCases extends CrashCases {
                     process.awaitServer();
                     began = System.nanoTime();
                 }
-                TooLate.check(began + MAX_WAIT.toNanos(), "%s: it ends", this);
+                TooLate.check(began + maxWait().toNanos(), "%s: it ends", this);
                 Patiently.pause(began);
             }
         }
@@ -391,7 +408,7 @@ abstract class TwoPhaseCrashCases extends CrashCases {
             try (TwoPhase successor = open("successor", immortal)) {
                 while (!isSettled(successor)) {
                     TooLate.check(
-                            began + MAX_WAIT.toNanos(),
+                            began + maxWait().toNanos(),
                             () -> this + ": " + prepared() + " prepared, unfinished " + successor.unfinished(1));
                     Patiently.pause(began);
                 }
@@ -492,7 +509,7 @@ abstract class TwoPhaseCrashCases extends CrashCases {
                 .orElseThrow();
         System.out.printf(
                 "Two-phase crashes: %s with %d branches, %d points, the slowest was over after %d ms, with leases of %d ms%n",
-                scenario, branches, runs.size(), slowest.toMillis(), LEASE.toMillis());
+                scenario, branches, runs.size(), slowest.toMillis(), lease().toMillis());
     }
 
     @ParameterizedTest

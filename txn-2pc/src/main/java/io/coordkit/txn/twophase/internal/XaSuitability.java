@@ -15,6 +15,8 @@ import java.util.List;
  * checks only read. They throw a {@link ConfigurationException} that says what to change.
  */
 public final class XaSuitability {
+    private static final String MYSQL_8_BEFORE_CRASH_SAFE_XA = "8\\.0\\.[12]?\\d(\\D.*)?";
+
     private XaSuitability() {}
 
     /** Refuses READ UNCOMMITTED. */
@@ -87,9 +89,16 @@ public final class XaSuitability {
                 "SELECT @@log_bin, VERSION(), @@binlog_format");
     }
 
+    /** Whether this is MySQL 8.0.30 or later, where XA and the binary log agree after a crash. */
+    public static boolean isMySqlWithCrashSafeXa(String version) {
+        return !version.contains("MariaDB")
+                && !version.startsWith("5.")
+                && !version.matches(MYSQL_8_BEFORE_CRASH_SAFE_XA);
+    }
+
     static List<Risk> risksOfBinaryLog(String version, String format) {
         List<Risk> risks = new ArrayList<>();
-        if (version.matches("8\\.0\\.[12]?\\d(\\D.*)?")) {
+        if (version.matches(MYSQL_8_BEFORE_CRASH_SAFE_XA)) {
             risks.add(new Risk(
                     "MySQL " + version
                             + " with a binary log can lose a prepared branch in a crash, or disagree with its"

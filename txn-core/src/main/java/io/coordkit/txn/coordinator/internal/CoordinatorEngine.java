@@ -10,7 +10,6 @@ import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TxnAdmin;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.core.internal.InquiryAnswers;
-import io.coordkit.txn.core.internal.LogLocation;
 import io.coordkit.txn.core.internal.participant.UndoableStep;
 import io.coordkit.txn.core.internal.sql.SqlLogAccess;
 import io.coordkit.txn.internal.TxnCommands;
@@ -228,22 +227,21 @@ public final class CoordinatorEngine implements AutoCloseable {
                 begin(gid, start, branches, writer).decide(new RunValue<>(value, null));
     }
 
-    /** Finds the {@link #logLocation} now, so that the first transactions can use it. A failure only delays that. */
-    public void locateLog() {
-        locator.ifPresent(LogLocator::readNow);
+    /** Locates the log now, so that the first transactions can use {@link #logFor}. A failure only delays that. */
+    public void locateLog(boolean alsoOnMySql) {
+        locator.ifPresent(each -> each.readNow(alsoOnMySql));
     }
 
     /**
-     * Returns where a branch could insert the decision about these branches. Empty if none could. Takes no round trip.
+     * Returns the log into which a branch could insert the decision about these branches. Empty if none could. Takes no round trip.
      */
-    public Optional<LogLocation> logLocation(List<TxnBranch> branches) {
-        return LastResourceCommit.fits(branches) ? locator.flatMap(LogLocator::location) : Optional.empty();
+    public Optional<LocatedLog> logFor(List<TxnBranch> branches) {
+        return LastResourceCommit.fits(branches) ? locator.flatMap(LogLocator::located) : Optional.empty();
     }
 
-    /** Returns a writer for one transaction, whose branch at the {@link #logLocation} commits with the decision. */
-    public <T> DecisionWriter<T> writerIn(DecidingBranch deciding, LogLocation location) {
-        return new LastResourceCommit<>(
-                deciding, location, locator.orElseThrow().table(), runtime);
+    /** Returns a writer for one transaction, whose branch beside that log commits with the decision. */
+    public <T> DecisionWriter<T> writerIn(DecidingBranch deciding, LocatedLog located) {
+        return new LastResourceCommit<>(deciding, located, runtime);
     }
 
     /** Runs transactions like {@link CoordinatorEngine#run}, but writes the decision in another way. */

@@ -76,7 +76,11 @@ public final class CoordinatorThreads {
      * @throws TxnException if the log has not answered within the timeout. It may still answer
      */
     public <T> T askLog(Supplier<T> question) {
-        return ask(logThreads, question, logTimeout);
+        return askLog(question, logTimeout);
+    }
+
+    <T> T askLog(Supplier<T> question, Duration maxWait) {
+        return ask(logThreads, question, maxWait);
     }
 
     /**

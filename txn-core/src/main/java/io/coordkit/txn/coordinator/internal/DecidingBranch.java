@@ -16,6 +16,9 @@ public interface DecidingBranch {
     /** Has that commit cancelled if it still runs on another thread. Does not wait, and the commit may still succeed. */
     void abandon();
 
+    /** False if the branch was not asked for that commit, or if the database has rejected the insert. */
+    boolean mayHaveDecided();
+
     /** Whether the database has confirmed that commit. */
     boolean hasDecided();
 }

@@ -1,9 +1,8 @@
 package io.coordkit.txn.coordinator.internal;
 
+import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.core.internal.BranchCodec;
-import io.coordkit.txn.core.internal.LogLocation;
 import io.coordkit.txn.core.internal.LogRules;
-import io.coordkit.txn.core.internal.sql.LogTable;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnProposal;
@@ -22,7 +21,8 @@ import java.util.function.Consumer;
  *
  * <p><b>Doubt.</b> Only a confirmed commit skips the ordinary write to the log. If the answer is lost or late, the branch
  * has no vote, so the coordinator proposes an abort. The log then either returns the commit, or excludes it for good. A
- * plain read could do neither, because the commit may still be on its way.
+ * plain read could do neither, because the commit may still be on its way. Nor does a later yes count, unless the insert was
+ * rejected: MySQL lists a one-phase commit as prepared while it waits for a replica, although a failover can still undo it.
  *
  * <p><b>Interrupts.</b> An interrupt of the caller cancels the commit on the server. A cancelled commit is in doubt even
  * if it reports success, because the cancel may have ended its wait for a synchronous standby.
@@ -38,14 +38,12 @@ final class LastResourceCommit<T> implements DecisionWriter<T> {
     private static final int MAX_BRANCH_BYTES = 8_192;
 
     private final DecidingBranch deciding;
-    private final LogLocation location;
-    private final LogTable table;
+    private final LocatedLog log;
     private final CoordinatorRuntime runtime;
 
-    LastResourceCommit(DecidingBranch deciding, LogLocation location, LogTable table, CoordinatorRuntime runtime) {
+    LastResourceCommit(DecidingBranch deciding, LocatedLog log, CoordinatorRuntime runtime) {
         this.deciding = deciding;
-        this.location = location;
-        this.table = table;
+        this.log = log;
         this.runtime = runtime;
     }
 
@@ -61,8 +59,8 @@ final class LastResourceCommit<T> implements DecisionWriter<T> {
 
     @Override
     public void beforeLastVote(TxnProposal commit, TxnFacts facts) {
-        deciding.decideWith(
-                table.insertInBranch(LogRules.newRecord(commit), runtime.log().withKind(facts), location));
+        deciding.decideWith(log.table()
+                .insertInBranch(LogRules.newRecord(commit), runtime.log().withKind(facts), log.location()));
     }
 
     @Override
@@ -70,8 +68,20 @@ final class LastResourceCommit<T> implements DecisionWriter<T> {
         if (!proposal.decision().isCommit()) {
             deciding.abandon(); // the abort would wait for the row of a blocked commit, and then lose against it
         }
-        return proposal.decision().isCommit() && deciding.hasDecided()
+        DecisionWriter<T> inLog = DecisionWriter.inLog(runtime);
+        if (!deciding.mayHaveDecided()) {
+            return inLog.decide(proposal, facts, value, left, failed);
+        }
+        if (!proposal.decision().isCommit()) {
+            return inLog.decide(proposal, facts, value, left, failure -> {});
+        }
+        return deciding.hasDecided()
                 ? LogRules.newRecord(proposal)
-                : DecisionWriter.<T>inLog(runtime).decide(proposal, facts, value, left, failure -> {});
+                : inLog.decide(
+                        proposal.aborting("the last-resource commit got no answer"),
+                        facts.abortedBy(AbortCode.LOG_UNAVAILABLE, ""),
+                        value,
+                        left,
+                        failure -> {});
     }
 }

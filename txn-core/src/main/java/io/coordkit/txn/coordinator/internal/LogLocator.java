@@ -2,7 +2,6 @@ package io.coordkit.txn.coordinator.internal;
 
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.LogLocation;
-import io.coordkit.txn.core.internal.sql.LogTable;
 import io.coordkit.txn.core.internal.sql.SqlLogAccess;
 import java.time.Duration;
 import java.util.Optional;
@@ -22,7 +21,8 @@ final class LogLocator {
     private final SqlLogAccess tables;
     private final CoordinatorRuntime runtime;
     private final AtomicBoolean isReading = new AtomicBoolean();
-    private volatile Optional<LogLocation> known = Optional.empty();
+    private volatile Optional<LocatedLog> known = Optional.empty();
+    private volatile boolean alsoOnMySql;
     private volatile long lastRead;
 
     LogLocator(SqlLogAccess tables, CoordinatorRuntime runtime) {
@@ -32,19 +32,16 @@ final class LogLocator {
     }
 
     /** Empty if the log's database has not answered, or cannot commit a branch together with a decision. */
-    Optional<LogLocation> location() {
+    Optional<LocatedLog> located() {
         if (runtime.since(lastRead).compareTo(READ_EVERY) > 0 && isReading.compareAndSet(false, true)) {
             runtime.threads().onLogThread(this::read);
         }
         return known;
     }
 
-    LogTable table() {
-        return tables.table();
-    }
-
     /** Asks the database, and waits for its answer as long as for any answer of the log. */
-    void readNow() {
+    void readNow(boolean isAlsoOnMySql) {
+        alsoOnMySql = isAlsoOnMySql;
         try {
             var unused = runtime.threads().askLog(this::read);
         } catch (TxnException e) {
@@ -52,9 +49,9 @@ final class LogLocator {
         }
     }
 
-    private Optional<LogLocation> read() {
+    private Optional<LocatedLog> read() {
         try {
-            known = tables.location();
+            known = tables.location(alsoOnMySql).map(location -> new LocatedLog(location, tables, runtime));
         } catch (TxnException e) {
             log.debug("The log has not said where it is, so all branches are prepared for now", e);
             known = Optional.empty();

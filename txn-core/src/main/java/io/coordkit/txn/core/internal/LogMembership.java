@@ -272,6 +272,10 @@ public final class LogMembership implements AutoCloseable {
         }
     }
 
+    public Duration leaseLength() {
+        return lease;
+    }
+
     /** The name of this coordinator in its transaction log: its own name, a slash, and the number of this start. */
     public String coordinator() {
         return reading.lease().coordinator();

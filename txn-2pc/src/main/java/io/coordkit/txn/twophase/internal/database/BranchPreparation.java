@@ -62,6 +62,9 @@ final class BranchPreparation {
             throw XaErrors.unanswered(database, branch.nameOfVote(), xid, e);
         } catch (BranchVote.ReadOnlyServerException e) {
             return refuseAsReadOnly(branch, e.isOnlyVote);
+        } catch (BranchVote.AlreadyDecidedException e) {
+            open.forget(branch);
+            return new BranchReply.Refused(BranchReply.Code.BUSINESS, "the transaction is already decided");
         } catch (XAException e) {
             // The connection's state is unknown. Closing it rolls the branch back, unless the branch is prepared.
             open.discard(branch);

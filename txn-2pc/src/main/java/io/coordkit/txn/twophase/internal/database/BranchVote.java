@@ -3,7 +3,6 @@ package io.coordkit.txn.twophase.internal.database;
 import static java.util.Objects.requireNonNull;
 
 import io.coordkit.internal.concurrent.Threads;
-import io.coordkit.internal.sql.RowUpdate;
 import io.coordkit.jdbc.internal.xa.XaSession;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -47,6 +46,11 @@ record BranchVote(
         return plan != null && connection.checkedPrepare() != null && !readOnly;
     }
 
+    /** Whether the XA end travels with the vote. */
+    boolean includesEnd() {
+        return plan != null && connection.mySqlVotes() != null && !readOnly;
+    }
+
     /** Whether the branch must write a {@link MarkerRow} before its XA end. */
     boolean needsMarker() {
         return plan != null
@@ -69,7 +73,7 @@ record BranchVote(
         return plan != null
                 && thread.equals(plan.voter())
                 && !Threads.isVirtual(thread)
-                && (includesCheck() || decides());
+                && (includesCheck() || includesEnd() || decides());
     }
 
     /** Call this after the XA end. */
@@ -78,12 +82,21 @@ record BranchVote(
             return prepareByDriver();
         }
         Supplier<Duration> timeLeft = plan.timeLeft();
-        Supplier<RowUpdate> insert = plan.decision();
-        if (insert != null
-                && inTime(
-                        timeLeft,
-                        () -> requireNonNull(connection.decidingCommit()).run(insert.get(), timeLeft.get()))) {
-            return Result.DECIDED;
+        VotePlan.Decision decision = plan.decision();
+        if (decision != null) {
+            DecidingCommit commit = requireNonNull(connection.decidingCommit());
+            DecidingCommit.Result result = inTime(timeLeft, () -> commit.run(xid, decision.insert(), timeLeft.get()));
+            if (result == DecidingCommit.Result.COMMITTED) {
+                return Result.DECIDED;
+            }
+            decision.rejected();
+            if (result == DecidingCommit.Result.ALREADY_DECIDED) {
+                throw new AlreadyDecidedException();
+            }
+        }
+        if (includesEnd()) {
+            return unlessReadOnly(inTime(
+                    timeLeft, () -> requireNonNull(connection.mySqlVotes()).prepare(xid)));
         }
         return inTime(timeLeft, () -> includesCheck() ? prepareWithCheck(timeLeft.get()) : prepareByDriver());
     }
@@ -117,13 +130,25 @@ record BranchVote(
             return Result.READ_ONLY;
         }
         ReadOnlyFlags flags = connection.flags();
-        if (flags != null
-                && !readOnly
-                && flags.haveTurnedReadOnly(connection.session())
-                && !prepared.isWritableServerOf(connection)) {
+        return unlessReadOnly(flags != null && !readOnly && flags.haveTurnedReadOnly(connection.session(), ""));
+    }
+
+    /** @param haveFlagsTurned see {@link ReadOnlyFlags#haveTurnedReadOnly} */
+    private Result unlessReadOnly(boolean haveFlagsTurned) throws XAException, SQLException {
+        if (haveFlagsTurned && !prepared.isWritableServerOf(connection)) {
             throw new ReadOnlyServerException(plan != null);
         }
         return Result.PREPARED;
+    }
+
+    /** The last resource has found a decision about its gid in the log, and must be rolled back. */
+    static final class AlreadyDecidedException extends XAException {
+        private static final long serialVersionUID = 1L;
+
+        AlreadyDecidedException() {
+            super("its transaction is already decided");
+            this.errorCode = XAException.XAER_RMERR;
+        }
     }
 
     /** The server has prepared the branch, but has become read-only. See {@link ReadOnlyFlags}. */

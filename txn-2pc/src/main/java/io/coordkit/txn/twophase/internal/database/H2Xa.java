@@ -57,7 +57,7 @@ final class H2Xa implements XaServer {
     }
 
     @Override
-    public PooledXa open(XaSession session) {
+    public PooledXa open(XaSession session, CoordinatorOptions options) {
         // H2 has no numbers for connections that recovery could use, so those of this process are counted.
         return new PooledXa(
                 this,

@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
@@ -46,17 +47,20 @@ final class MySqlXa implements XaServer {
             Pattern.compile("^(SET(?! STATEMENT)|USE|PREPARE|CREATE .*TEMPORARY)\\b|:=|\\bINTO ?@"),
             "@");
 
+    private final String name;
     private final Duration idleTimeout;
     private final boolean isMariaDb;
+    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
-    private MySqlXa(Duration idleTimeout, boolean isMariaDb) {
-        this.idleTimeout = idleTimeout;
+    private MySqlXa(XaDatabase database, boolean isMariaDb) {
+        this.name = database.name();
+        this.idleTimeout = database.idleTimeout();
         this.isMariaDb = isMariaDb;
     }
 
     static MySqlXa of(Statements sql, XaDatabase database) throws SQLException {
         String version = sql.connection().getMetaData().getDatabaseProductVersion();
-        return new MySqlXa(database.idleTimeout(), version.contains("MariaDB"));
+        return new MySqlXa(database, version.contains("MariaDB"));
     }
 
     @Override
@@ -89,26 +93,47 @@ final class MySqlXa implements XaServer {
     }
 
     @Override
-    public PooledXa open(XaSession session) throws SQLException {
+    public PooledXa open(XaSession session, CoordinatorOptions options) throws SQLException {
         String token = UUID.randomUUID().toString();
-        String flags = ReadOnlyFlags.expression(isMariaDb);
-        session.execute("SET SESSION wait_timeout = " + idleTimeout.toSeconds());
+        String expression = ReadOnlyFlags.expression(isMariaDb);
+        session.execute(MySqlVotes.closeIfIdle(idleTimeout));
+        boolean sendsVotes = options.lastResourceOnMySql() && canSendVotes(session);
         return session.one(
-                row -> new PooledXa(
-                        this,
-                        session,
-                        session.xa(),
-                        SqlSavepoints.around(session.connection(), "`"),
-                        row.getLong(1),
-                        token,
-                        "SET ROLE " + quoted(row.getString(2)),
-                        null,
-                        false,
-                        null,
-                        new ReadOnlyFlags(flags, row.getString(3))),
-                "SELECT CONNECTION_ID(), CURRENT_ROLE(), " + flags + ", GET_LOCK(CONCAT('" + LOCK_PREFIX
+                row -> {
+                    ReadOnlyFlags flags = new ReadOnlyFlags(expression, row.getString(3));
+                    return new PooledXa(
+                            this,
+                            session,
+                            session.xa(),
+                            SqlSavepoints.around(session.connection(), "`"),
+                            row.getLong(1),
+                            token,
+                            "SET ROLE " + quoted(row.getString(2)),
+                            null,
+                            false,
+                            sendsVotes
+                                    ? new MySqlVotes(session, flags, LOCK_PREFIX + token, idleTimeout, this::warnOnce)
+                                    : null,
+                            flags);
+                },
+                "SELECT CONNECTION_ID(), CURRENT_ROLE(), " + expression + ", GET_LOCK(CONCAT('" + LOCK_PREFIX
                         + "', CONNECTION_ID()), 0), GET_LOCK(?, 0)",
                 LOCK_PREFIX + token);
+    }
+
+    private boolean canSendVotes(XaSession session) throws SQLException {
+        Optional<String> obstacle = MySqlVotes.obstacle(session);
+        obstacle.ifPresent(this::warnOnce);
+        return obstacle.isEmpty();
+    }
+
+    private void warnOnce(String obstacle) {
+        if (!hasWarned.getAndSet(true)) {
+            log.warn(
+                    "Despite last-resource-on-mysql, the branches in database '{}' are prepared as usual, because {}",
+                    name,
+                    obstacle);
+        }
     }
 
     /** MySQL reports roles in the form that a statement needs. MariaDB reports a plain name, or null. */

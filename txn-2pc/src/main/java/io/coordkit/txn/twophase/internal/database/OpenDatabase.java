@@ -63,17 +63,18 @@ public final class OpenDatabase implements OwnDatabase {
     private final ThreadPoolExecutor workers;
 
     private OpenDatabase(
-            XaDatabase database, String user, Optional<String> schema, boolean lazyBegin, PartContext context) {
+            XaDatabase database,
+            String user,
+            Optional<String> schema,
+            CoordinatorOptions options,
+            PartContext context) {
         this.name = database.name();
         XaConnector connector = new XaConnector(name, database.source(), database.answerTimeout());
         this.registration = new DatabaseRegistration(database, user, schema, connector, context);
         this.connections = new ControlConnections(connector);
         this.abandoned = new AbandonedSessions(name, connections);
         XaPool<PooledXa> pool = new XaPool<>(
-                connector,
-                session -> lazyBegin ? server().openForLazyBegin(session) : server().open(session),
-                database.maxConnections(),
-                database.patience());
+                connector, session -> server().open(session, options), database.maxConnections(), database.patience());
         this.prepared = new PreparedBranches(name, registration, connections);
         this.open = new OpenBranches(name, registration, pool, abandoned, prepared);
         this.preparation = new BranchPreparation(name, open, prepared);
@@ -96,7 +97,7 @@ public final class OpenDatabase implements OwnDatabase {
      * @throws BackendUnreachableException if the database does not answer
      */
     public static OpenDatabase open(XaDatabase database, String user, Optional<String> schema) {
-        OpenDatabase opened = new OpenDatabase(database, user, schema, false, PartContext.alone());
+        OpenDatabase opened = new OpenDatabase(database, user, schema, CoordinatorOptions.NONE, PartContext.alone());
         try {
             opened.register();
             return opened;
@@ -110,12 +111,15 @@ public final class OpenDatabase implements OwnDatabase {
      * Opens a database, even if it does not answer yet. Transactions that use it fail until a later call of
      * {@link #register} succeeds.
      *
-     * @param lazyBegin see {@link XaServer#openForLazyBegin}
      * @throws ConfigurationException if the database cannot keep the promises of two-phase commit
      */
     public static OpenDatabase openWhenAvailable(
-            XaDatabase database, String user, Optional<String> schema, boolean lazyBegin, PartContext context) {
-        OpenDatabase opened = new OpenDatabase(database, user, schema, lazyBegin, context);
+            XaDatabase database,
+            String user,
+            Optional<String> schema,
+            CoordinatorOptions options,
+            PartContext context) {
+        OpenDatabase opened = new OpenDatabase(database, user, schema, options, context);
         try {
             opened.register();
         } catch (BackendUnreachableException e) {

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  *     XaServer#restoreRole}; empty if the server needs none
  * @param checkedPrepare null if the check of a branch needs a round trip of its own
  * @param beginsLazily whether a branch that may write begins with its first statement, see {@link
- *     XaServer#openForLazyBegin}
+ *     CoordinatorOptions#lazyBegin}
  * @param decidingCommit null if no branch on this connection can commit together with its transaction's decision
  * @param flags null unless the server is MySQL or MariaDB
  */
@@ -35,7 +35,7 @@ record PooledXa(
         String ownRole,
         @Nullable CheckedPrepare checkedPrepare,
         boolean beginsLazily,
-        @Nullable PostgresDecidingCommit decidingCommit,
+        @Nullable DecidingCommit decidingCommit,
         @Nullable ReadOnlyFlags flags)
         implements XaPool.Member {
     /** Does {@link XaServer#requireCommittable}, {@link XaServer#restoreRole} and the prepare in one round trip. */
@@ -43,6 +43,12 @@ record PooledXa(
     interface CheckedPrepare {
         /** Ends a check that takes longer than the time left, for example because it waits for a locked row. */
         void run(BranchXid xid, Duration timeLeft) throws XAException;
+    }
+
+    /** Null unless this connection to MySQL sends each vote in one round trip. */
+    @Nullable
+    MySqlVotes mySqlVotes() {
+        return decidingCommit instanceof MySqlVotes votes ? votes : null;
     }
 
     @Override

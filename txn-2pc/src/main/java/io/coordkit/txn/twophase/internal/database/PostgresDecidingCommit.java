@@ -6,6 +6,7 @@ import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.xa.XaSession;
+import io.coordkit.txn.coordinator.internal.LocatedLog;
 import io.coordkit.txn.core.internal.LogLocation;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
@@ -17,14 +18,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Commits the open branch of one connection to PostgreSQL together with the insert of its transaction's decision, in one
- * round trip.
+ * The last-resource commit of one connection to PostgreSQL.
  *
  * <p>A savepoint precedes the insert. If the server rejects the insert for any reason, the branch returns to that
  * savepoint, and can still be prepared. So this class never aborts a transaction that two phases would commit. As
  * thread-safe as the session.
  */
-final class PostgresDecidingCommit {
+final class PostgresDecidingCommit implements DecidingCommit {
     private static final Logger log = LoggerFactory.getLogger(PostgresDecidingCommit.class);
     private static final String SAVEPOINT = "SAVEPOINT coordkit_decision";
 
@@ -100,33 +100,27 @@ final class PostgresDecidingCommit {
         }
     }
 
-    /**
-     * Whether a branch can write to this log, and can stay open while the others vote.
-     *
-     * @param timeLeft the rest of the transaction's timeout when the branch began
-     */
-    boolean isPossible(LogLocation location, Duration timeLeft) {
-        return logs.contains(location) && timeLeft.compareTo(idleTimeout) < 0;
+    @Override
+    public boolean isPossible(LocatedLog located, Duration timeLeftAtBegin, Duration timeLeft) {
+        return logs.contains(located.location()) && timeLeftAtBegin.compareTo(idleTimeout) < 0;
     }
 
-    /**
-     * Returns true if the branch is committed with the row, and false if it is still open without it. After a failure,
-     * close the connection: only the log knows the result. The branch's check precedes the insert.
-     */
-    boolean run(RowUpdate insert, Duration timeLeft) throws XAException {
+    /** The branch's check precedes the insert. */
+    @Override
+    public Result run(BranchXid xid, RowUpdate insert, Duration timeLeft) throws XAException {
         try {
             if (session.limitedTo(timeLeft, () -> commitWith(insert))) {
                 xa.ended();
-                return true;
+                return Result.COMMITTED;
             }
             session.execute("ROLLBACK TO " + SAVEPOINT);
-            return false;
+            return Result.REJECTED;
         } catch (SQLException e) {
             if (e instanceof SQLTimeoutException || !hasReturnedToSavepoint()) {
                 throw PostgresXaResource.failureOfOpen(e);
             }
             log.debug("The database has rejected the insert of a decision, so the branch is prepared instead", e);
-            return false;
+            return Result.REJECTED;
         }
     }
 

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * database can commit it or roll it back, also after a crash of the server.
  *
  * <p>Settings are changed only for one transaction. With some connection pools for PostgreSQL, such as PgBouncer, a
- * session may serve another application afterwards. The exception is {@link #openForLazyBegin} on a direct connection.
+ * session may serve another application afterwards. The exception is {@link CoordinatorOptions#lazyBegin} on a direct connection.
  */
 final class PostgresXa implements XaServer {
     private static final Logger log = LoggerFactory.getLogger(PostgresXa.class);
@@ -126,25 +126,16 @@ final class PostgresXa implements XaServer {
         return true;
     }
 
-    @Override
-    public PooledXa open(XaSession session) throws SQLException {
-        return open(session, false);
-    }
-
-    @Override
-    public PooledXa openForLazyBegin(XaSession session) throws SQLException {
-        return open(session, true);
-    }
-
     /** Whether the login has named the process that runs the statements. A pooler invents that number. */
     private static boolean isDirect(Statements sql) throws SQLException {
         Optional<Object> atLogin = DriverTypes.ask(sql.connection(), "org.postgresql.PGConnection", "getBackendPID");
         return atLogin.equals(sql.first(row -> row.getInt(1), "SELECT pg_backend_pid()"));
     }
 
-    private PooledXa open(XaSession session, boolean wantsLazyBegin) throws SQLException {
+    @Override
+    public PooledXa open(XaSession session, CoordinatorOptions options) throws SQLException {
         boolean isDirect = isDirect(session);
-        boolean beginsLazily = wantsLazyBegin && isDirect;
+        boolean beginsLazily = options.lazyBegin() && isDirect;
         String sessionLimits = limits.replace("SET LOCAL", "SET");
         if (beginsLazily) {
             session.execute(sessionLimits);

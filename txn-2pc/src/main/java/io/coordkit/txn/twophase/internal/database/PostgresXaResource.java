@@ -129,10 +129,7 @@ final class PostgresXaResource implements XAResource {
     }
 
     private static XAException withCode(Throwable cause, int code) {
-        XAException failure = new XAException(cause.getMessage());
-        failure.errorCode = code;
-        failure.initCause(cause);
-        return failure;
+        return XaErrors.failure(code, String.valueOf(cause.getMessage()), cause);
     }
 
     @Override

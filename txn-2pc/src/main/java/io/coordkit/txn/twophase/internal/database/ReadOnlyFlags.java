@@ -35,19 +35,23 @@ final class ReadOnlyFlags {
     /** Call this before a branch begins. Takes a round trip only if a flag was set, because it may be clear by now. */
     void refresh(Statements sql) throws SQLException {
         if (isAnySet()) {
-            read(sql);
+            read(sql, "");
         }
     }
 
-    /** Whether a flag is set, and the flags may have changed since the branch began. Takes one round trip. */
-    boolean haveTurnedReadOnly(Statements sql) throws SQLException {
+    /**
+     * Whether a flag is set, and the flags may have changed since the branch began. Takes one round trip.
+     *
+     * @param first the statements that run before in the same round trip, each with its semicolon
+     */
+    boolean haveTurnedReadOnly(Statements sql, String first) throws SQLException {
         String before = seen;
-        read(sql);
+        read(sql, first);
         return isAnySet() && !seen.equals(before);
     }
 
-    private void read(Statements sql) throws SQLException {
-        seen = sql.one(row -> row.getString(1), "SELECT " + expression);
+    private void read(Statements sql, String first) throws SQLException {
+        seen = sql.afterStatements(row -> row.getString(1), first + "SELECT " + expression);
     }
 
     private boolean isAnySet() {

@@ -8,7 +8,7 @@ import io.coordkit.jdbc.internal.runner.CommitBlocker;
 import io.coordkit.jdbc.internal.runner.RestrictedConnection;
 import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.txn.Payload;
-import io.coordkit.txn.core.internal.LogLocation;
+import io.coordkit.txn.coordinator.internal.LocatedLog;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -195,15 +195,8 @@ public final class XaBranch {
         try {
             step.run();
         } catch (SQLException | RuntimeException e) {
-            throw failure(XAException.XAER_RMFAIL, String.valueOf(e), e);
+            throw XaErrors.failure(XAException.XAER_RMFAIL, String.valueOf(e), e);
         }
-    }
-
-    private static XAException failure(int code, String message, Exception cause) {
-        XAException failure = new XAException(message);
-        failure.errorCode = code;
-        failure.initCause(cause);
-        return failure;
     }
 
     /**
@@ -224,7 +217,8 @@ public final class XaBranch {
         BranchVote planned = new BranchVote(connection, xid, readOnly, vote.prepared(), plan);
         finish(planned.includesCheck());
         if (planned.decides()) {
-            leaveActive(State.IDLE); // it stays open until its vote; PostgreSQL needs no XA end
+            guarded(() -> decidingCommit().hold(plan.timeLeft().get()));
+            leaveActive(State.IDLE); // it stays open until its vote
         }
         vote = planned;
     }
@@ -259,7 +253,9 @@ public final class XaBranch {
                 if (vote.needsMarker()) {
                     writeMarker();
                 }
-                guarded(() -> connection.xa().end(xid, XAResource.TMSUCCESS));
+                if (!vote.includesEnd()) {
+                    guarded(() -> connection.xa().end(xid, XAResource.TMSUCCESS));
+                }
                 leaveActive(State.IDLE);
             }
         } finally {
@@ -280,13 +276,16 @@ public final class XaBranch {
     }
 
     /** Whether the branch can commit together with a decision in that log. Waits for a running statement of the body. */
-    public boolean canDecideIn(LogLocation log) {
+    public boolean canDecideIn(LocatedLog log, Duration timeLeft) {
         lent.takeBack();
-        PostgresDecidingCommit commit = connection.decidingCommit();
-        return commit != null
-                && commit.isPossible(log, timeLeftAtBegin)
+        return connection.decidingCommit() != null
                 && !readOnly
-                && !watch.hasChanged(); // for example, a temporary table must still abort the transaction
+                && !watch.hasChanged() // for example, a temporary table must still abort the transaction
+                && decidingCommit().isPossible(log, timeLeftAtBegin, timeLeft);
+    }
+
+    private DecidingCommit decidingCommit() {
+        return requireNonNull(connection.decidingCommit());
     }
 
     /** Whether the server has confirmed the commit with the decision. */
@@ -377,6 +376,9 @@ public final class XaBranch {
                 guarded(() -> connection.xa().rollback(xid));
                 leaveActive(State.ENDED);
             } else if (!isOver()) {
+                if (vote.decides() && !isPrepared()) {
+                    guarded(() -> decidingCommit().withdraw(xid));
+                }
                 guarded(() -> connection.xa().rollback(xid));
                 state.set(State.ENDED);
             }
@@ -416,7 +418,7 @@ public final class XaBranch {
     }
 
     private static XAException rolledBack(String message, Exception cause) {
-        return failure(
+        return XaErrors.failure(
                 XaErrors.isConflict(cause) ? XAException.XA_RBDEADLOCK : XAException.XA_RBROLLBACK, message, cause);
     }
 

@@ -18,6 +18,13 @@ public final class XaErrors {
 
     private XaErrors() {}
 
+    static XAException failure(int code, String message, Throwable cause) {
+        XAException failure = new XAException(message);
+        failure.errorCode = code;
+        failure.initCause(cause);
+        return failure;
+    }
+
     /** Whether the database has rolled the branch back. */
     static boolean isRollback(XAException e) {
         return e.errorCode >= XAException.XA_RBBASE && e.errorCode <= XAException.XA_RBEND;

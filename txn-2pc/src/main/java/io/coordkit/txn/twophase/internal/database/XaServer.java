@@ -52,15 +52,7 @@ public interface XaServer {
     XaGuard guard(OpenDatabase database, QualifiedTable table, boolean hasQualifier);
 
     /** Makes a new connection ready for branches. The caller closes it if this fails. */
-    PooledXa open(XaSession session) throws SQLException;
-
-    /**
-     * As {@link #open}, but {@link #start} sends nothing on this connection, if the server allows that. If the connection
-     * is lost, the first statement of the branch then fails.
-     */
-    default PooledXa openForLazyBegin(XaSession session) throws SQLException {
-        return open(session);
-    }
+    PooledXa open(XaSession session, CoordinatorOptions options) throws SQLException;
 
     /**
      * Whether the server is MySQL, which detaches a prepared branch from its connection. It drops the locks of a branch

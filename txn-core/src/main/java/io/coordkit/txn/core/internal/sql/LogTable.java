@@ -46,7 +46,7 @@ public final class LogTable {
     private final String now;
     private final String insert;
     private final String insertAfterWork;
-    private final Optional<String> insertInBranch;
+    private final String insertInBranch;
 
     /**
      * Prepares the statements.
@@ -62,7 +62,14 @@ public final class LogTable {
         now = dialect.nowMillis();
         insert = insertAt(now);
         insertAfterWork = insertAt(dialect.nowMillisAfterWork());
-        insertInBranch = dialect.identityExpression().map(identity -> insertAfterWork + " AND ? = " + identity);
+        insertInBranch = dialect.identityExpression()
+                .map(identity -> insertAfterWork + " AND ? = " + identity)
+                .orElse(insertInto() + " VALUES (" + row(nowIfInTime()) + ")");
+    }
+
+    /** {@code VALUES} can have no condition. So after the deadline, this query returns two rows, which is an error. */
+    private String nowIfInTime() {
+        return "(SELECT " + now + " FROM (SELECT 1 AS n UNION ALL SELECT 2) too_late WHERE n = 1 OR ? <= " + now + ")";
     }
 
     private String insertAt(String time) {
@@ -85,9 +92,8 @@ public final class LogTable {
      * Inserts several commits in one statement, and so all of them or none. Fails if a deadline has passed, or if a gid
      * is decided. Also fails if a gid is being decided by a transaction that does not end soon.
      *
-     * <p>{@code VALUES} can have no condition. So after the earliest deadline, the query for the first row's time returns
-     * two rows, which is an error. A {@code SELECT} with {@code UNION} could have a condition. But MariaDB may then take
-     * the branches for a text, and change their bytes.
+     * <p>The first row's time checks the earliest deadline. A {@code SELECT} with {@code UNION} could have a condition. But
+     * MariaDB may then take the branches for a text, and change their bytes.
      *
      * @param commits sorted by gid, so that two such inserts cannot deadlock
      * @param facts those of each commit
@@ -97,12 +103,10 @@ public final class LogTable {
                 .mapToLong(commit -> commit.deadline().toEpochMilli())
                 .min()
                 .orElseThrow();
-        String nowIfInTime =
-                "(SELECT " + now + " FROM (SELECT 1 AS n UNION ALL SELECT 2) too_late WHERE n = 1 OR ? <= " + now + ")";
         StringJoiner statement = new StringJoiner("), (", insertInto() + " VALUES (", ")");
         List<@Nullable Object> arguments = new ArrayList<>(List.of(earliest));
         for (int i = 0; i < commits.size(); i++) {
-            statement.add(row(i == 0 ? nowIfInTime : now));
+            statement.add(row(i == 0 ? nowIfInTime() : now));
             arguments.addAll(values(commits.get(i), facts.get(i)));
         }
         return session.waitingAtMost(SHARED_WAIT, () -> session.update(statement.toString(), arguments));
@@ -194,12 +198,19 @@ public final class LogTable {
         return sql.sendingFirst(role, () -> insert(sql, commit, facts, insertAfterWork));
     }
 
-    /** Returns the insert of a commit by a branch. It writes no row after the deadline, or in another database. */
+    /**
+     * Returns the insert of a commit by a branch. On PostgreSQL, it writes no row after the deadline, or in another
+     * database. On MySQL, it fails after the deadline, because only an error stops the commit that follows.
+     */
     public RowUpdate insertInBranch(TxnRecord commit, TxnFacts facts, LogLocation location) {
         List<@Nullable Object> arguments = values(commit, facts);
-        arguments.add(commit.deadline().toEpochMilli());
-        arguments.add(location.database());
-        return new RowUpdate(insertInBranch.orElseThrow(), arguments);
+        long deadline = commit.deadline().toEpochMilli();
+        if (dialect.identityExpression().isPresent()) {
+            arguments.addAll(List.of(deadline, location.database()));
+        } else {
+            arguments.add(0, deadline);
+        }
+        return new RowUpdate(insertInBranch, arguments);
     }
 
     /** Returns false if the decision is a commit after its deadline; nothing is then written. */
