@@ -5,12 +5,17 @@ import static io.coordkit.benchmarks.PeerTable.twice;
 import io.coordkit.benchmarks.PeerTable.Row;
 import java.util.List;
 
-/** The rows that only the manual's page has: the options of MySQL's driver, and the extras. */
+/** The rows that only the manual's page has: the options for MySQL, and the extras. */
 final class FurtherTable {
     private static final String TCC = "Local TCC on MySQL, 16 threads";
     private static final String DEFAULT_POOL = "Coordkit on a default pool";
 
     static final List<Row> ROWS = List.of(
+            new Row(
+                    "LastResource",
+                    "Two-phase commit on MySQL, 16 threads, `last-resource-on-mysql=true`",
+                    "Narayana",
+                    twice(TwoPhaseTable::withLastResourceOnMySql, 30)),
             new Row("Tcc.Jdbc", TCC, "minimal JDBC", twice(LocalTccTable::besideMinimal, 25)),
             new Row(
                     "Tcc.SessionState",

@@ -22,13 +22,27 @@ final class TwoPhaseTable {
     private TwoPhaseTable() {}
 
     static Comparison besideNarayana(Database database, Network network, Duration warmUp) throws Exception {
+        return besideNarayana(database, false, network, warmUp);
+    }
+
+    /** Both sides get the driver's option that this needs. */
+    static Comparison withLastResourceOnMySql(Network network, Duration warmUp) throws Exception {
+        return besideNarayana(Database.MYSQL, true, network, warmUp);
+    }
+
+    private static Comparison besideNarayana(
+            Database database, boolean lastResourceOnMySql, Network network, Duration warmUp) throws Exception {
         try (SqlServer one = database.start();
                 SqlServer two = database.start();
                 HikariDataSource pool = new HikariDataSource()) {
             List<String> urls = List.of(network.createDatabase(one, "bank"), network.createDatabase(two, "bank"));
-            Map<String, XADataSource> sources = TwoPhaseTransfer.createAccounts(urls);
+            Map<String, XADataSource> sources = TwoPhaseTransfer.createAccounts(urls.stream()
+                    .map(url -> lastResourceOnMySql ? url + "&allowMultiQueries=true" : url)
+                    .toList());
             pool.setJdbcUrl(urls.get(0));
-            CoordkitSetup setup = Coordkit.on(pool).name("bank");
+            CoordkitSetup setup = Coordkit.on(pool)
+                    .name("bank")
+                    .set("coordkit.two-phase.last-resource-on-mysql", String.valueOf(lastResourceOnMySql));
             sources.forEach(setup::xaDatabase);
             try (Coordkit kit = setup.open();
                     NarayanaTransfer narayana = new NarayanaTransfer(sources.values(), THREADS)) {
