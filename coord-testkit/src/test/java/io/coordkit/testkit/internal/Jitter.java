@@ -17,8 +17,9 @@ import net.bytebuddy.asm.Advice;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Java agent of {@code scripts/test-jitter}. It delays the start of each thread, and each release of a lock on a
- * server, by 0 to 100 ms. A test that relies on an order that nobody promises then fails often instead of rarely.
+ * The Java agent of {@code scripts/test-jitter}. It delays the start of each thread by 0 to 100 ms, and each release of
+ * a lock on a server by 0 to 500 ms. A test that relies on an order that nobody promises then fails often instead of
+ * rarely. A release needs the longer delay, because the client that inspects the store often starts threads first.
  *
  * <p>The agent's argument is the seed. A delay follows from the seed and the number of the thread, so a seed repeats its
  * delays as long as the threads are created in the same order.
@@ -26,7 +27,8 @@ import org.jspecify.annotations.Nullable;
 public final class Jitter {
     private static final String SEED = "coordkit.jitter.seed";
     private static final String RELEASER = "jitter-release";
-    private static final int MAX_MILLIS = 100;
+    private static final int MAX_START_MILLIS = 100;
+    private static final int MAX_RELEASE_MILLIS = 500;
 
     private Jitter() {}
 
@@ -67,12 +69,13 @@ public final class Jitter {
 
         @Advice.OnMethodEnter
         static void delay() {
-            long seed =
-                    Long.getLong(SEED, 0) * 1_000_003 + Thread.currentThread().getId();
+            Thread thread = Thread.currentThread();
+            long seed = Long.getLong(SEED, 0) * 1_000_003 + thread.getId();
+            int max = thread.getName().equals(RELEASER) ? MAX_RELEASE_MILLIS : MAX_START_MILLIS;
             try {
-                Thread.sleep(new SplittableRandom(seed).nextInt(MAX_MILLIS + 1));
+                Thread.sleep(new SplittableRandom(seed).nextInt(max + 1));
             } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
+                thread.interrupt();
             }
         }
     }
