@@ -4,8 +4,8 @@
 // A section that the message names comes first. The others are ranked by their best passage, with BM25 over words and
 // pairs of adjacent words. Ids and times occur in no passage, so they do not count. passages.py writes the index.
 (() => {
-  const MOST_KEYWORDS = 3;
-  const MOST_RESULTS = 8;
+  const MAX_KEYWORDS = 3;
+  const MAX_RESULTS = 8;
   const K1 = 1.2; // the usual parameters of BM25
   const B = 0.75;
   const STACK_FRAME = /\bat \S+\([^()]*\)/g;
@@ -24,7 +24,7 @@
   }
 
   function isMessage(query) {
-    return /[:"'#=]|\wException\b/.test(query) || query.trim().split(/\s+/).length > MOST_KEYWORDS;
+    return /[:"'#=]|\wException\b/.test(query) || query.trim().split(/\s+/).length > MAX_KEYWORDS;
   }
 
   function terms(text) {
@@ -71,7 +71,7 @@
     for (const passage of named ? [named, ...ranked] : ranked) {
       if (!bySection.has(passage.section)) bySection.set(passage.section, passage);
     }
-    return [...bySection.values()].slice(0, MOST_RESULTS);
+    return [...bySection.values()].slice(0, MAX_RESULTS);
   }
 
   function render({ section, text }, titles) {

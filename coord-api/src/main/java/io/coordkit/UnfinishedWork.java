@@ -20,7 +20,7 @@ import java.util.function.Supplier;
 
 /** Finds the transactions, reservations, sagas and messages that are not done, for {@link Coordkit#awaitIdle}. */
 final class UnfinishedWork {
-    private static final int MOST_OF_A_KIND = 10;
+    private static final int MAX_PER_KIND = 10;
     private static final Duration PAUSE = Duration.ofMillis(20);
 
     /**
@@ -60,7 +60,7 @@ final class UnfinishedWork {
             if (part instanceof TxnService coordinator) {
                 withParticipants.add(coordinator.admin());
                 coordinator
-                        .unfinished(MOST_OF_A_KIND)
+                        .unfinished(MAX_PER_KIND)
                         .forEach(
                                 txn -> open.add("transaction '" + txn.gid() + "' is " + txn.state() + why(txn.note())));
             } else if (part instanceof Sagas sagas && sagas.admin() != null) { // a mock has no admin
@@ -75,7 +75,7 @@ final class UnfinishedWork {
             }
         }
         BranchAdmins.of(withParticipants).stream()
-                .flatMap(admin -> admin.list("", MOST_OF_A_KIND).stream())
+                .flatMap(admin -> admin.list("", MAX_PER_KIND).stream())
                 .forEach(branch -> open.add("participant '" + branch.participant() + "' has not ended its part of '"
                         + branch.gid() + "'" + why(branch.lastError())));
         return open;
@@ -88,7 +88,7 @@ final class UnfinishedWork {
             SagaAdmin.Page page = admin.list(SagaQuery.open().after(next));
             List<SagaDetails> busy = page.sagas().stream()
                     .filter(saga -> !isWaiting(saga))
-                    .limit(MOST_OF_A_KIND)
+                    .limit(MAX_PER_KIND)
                     .toList();
             next = page.next();
             if (!busy.isEmpty() || next.isEmpty()) {

@@ -23,9 +23,9 @@ import java.util.stream.IntStream;
  * force their decision to the same disk.
  */
 final class TccRates {
-    private static final int MOST_BRANCHES = 20;
+    private static final int MAX_BRANCHES = 20;
     private static final List<String> PARTICIPANTS =
-            IntStream.range(0, MOST_BRANCHES).mapToObj(i -> "participant" + i).toList();
+            IntStream.range(0, MAX_BRANCHES).mapToObj(i -> "participant" + i).toList();
 
     private TccRates() {}
 
@@ -42,7 +42,7 @@ final class TccRates {
             for (int threads : new int[] {160, 16, 1}) {
                 table.measure("2 branches, threads: " + threads, threads, programs(tcc, narayana, 2));
             }
-            table.measure(MOST_BRANCHES + " branches, threads: 16", 16, programs(tcc, narayana, MOST_BRANCHES));
+            table.measure(MAX_BRANCHES + " branches, threads: 16", 16, programs(tcc, narayana, MAX_BRANCHES));
             return table;
         } finally {
             Directories.delete(directory);

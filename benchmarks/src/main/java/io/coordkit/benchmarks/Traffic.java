@@ -26,12 +26,12 @@ import org.jspecify.annotations.Nullable;
  */
 final class Traffic {
     /** Senders wait while so many messages are not delivered. */
-    private static final int MOST_ON_THE_WAY = 1_000;
+    private static final int MAX_ON_THE_WAY = 1_000;
 
-    private static final long LONGEST_PAUSE = Duration.ofMillis(10).toNanos();
+    private static final long MAX_PAUSE = Duration.ofMillis(10).toNanos();
 
     private final AtomicLong sent = new AtomicLong();
-    private final Semaphore room = new Semaphore(MOST_ON_THE_WAY);
+    private final Semaphore room = new Semaphore(MAX_ON_THE_WAY);
     private final Map<Long, Long> commitTimes = new ConcurrentHashMap<>();
     private volatile @Nullable Queue<Double> delays;
 
@@ -89,8 +89,8 @@ final class Traffic {
 
             @Override
             public void finish() throws InterruptedException {
-                take(MOST_ON_THE_WAY);
-                room.release(MOST_ON_THE_WAY);
+                take(MAX_ON_THE_WAY);
+                room.release(MAX_ON_THE_WAY);
             }
         };
     }
@@ -111,7 +111,7 @@ final class Traffic {
         Work work = program.of(0);
         for (long end = System.nanoTime() + round.toNanos(); System.nanoTime() - end < 0; ) {
             work.once();
-            LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(LONGEST_PAUSE));
+            LockSupport.parkNanos(ThreadLocalRandom.current().nextLong(MAX_PAUSE));
         }
         work.finish();
         delays = null;

@@ -50,7 +50,7 @@ final class StoredLeases implements WorkerLeaseSource, WorkerReader {
      */
     private static final int SPREAD = 64;
 
-    private static final int LONGEST_OWNER = 40;
+    private static final int MAX_OWNER_LENGTH = 40;
     private static final int RANDOM_DIGITS = 16;
 
     private final WorkerRecords records;
@@ -162,7 +162,7 @@ final class StoredLeases implements WorkerLeaseSource, WorkerReader {
     private static String newOwner() {
         String client = ClientNames.next();
         int end = client.lastIndexOf('.') + 1 + RANDOM_DIGITS;
-        return client.substring(Math.max(0, end - LONGEST_OWNER), end);
+        return client.substring(Math.max(0, end - MAX_OWNER_LENGTH), end);
     }
 
     @Override

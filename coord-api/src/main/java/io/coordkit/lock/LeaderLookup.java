@@ -15,13 +15,13 @@ import java.util.concurrent.FutureTask;
  * Thread-safe.
  */
 final class LeaderLookup {
-    private static final int MOST_ELECTIONS = 10_000;
+    private static final int MAX_ELECTIONS = 10_000;
 
     /** By the election's name; only leaders whose address is known. */
     private final Map<String, LeaderStatus> known = Collections.synchronizedMap(new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, LeaderStatus> eldest) {
-            return size() > MOST_ELECTIONS;
+            return size() > MAX_ELECTIONS;
         }
     });
 

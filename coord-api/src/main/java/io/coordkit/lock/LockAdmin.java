@@ -46,8 +46,8 @@ public final class LockAdmin {
     public static final int MOST_NAMES = 10_000;
 
     private static final Logger log = LoggerFactory.getLogger(LockAdmin.class);
-    private static final int LONGEST_REASON = 200;
-    private static final int LARGEST_PAGE = 1_000;
+    private static final int MAX_REASON_LENGTH = 200;
+    private static final int MAX_PAGE_SIZE = 1_000;
     private static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(10);
 
     private final String backendName;
@@ -151,8 +151,8 @@ public final class LockAdmin {
      * @throws ConfigurationException if the application's ZooKeeper client cannot receive the names of so many locks
      */
     public LockPage page(String prefix, String after, int limit) throws InterruptedException {
-        if (limit < 1 || limit > LARGEST_PAGE) {
-            throw new IllegalArgumentException("limit must be from 1 to " + LARGEST_PAGE + ", was " + limit);
+        if (limit < 1 || limit > MAX_PAGE_SIZE) {
+            throw new IllegalArgumentException("limit must be from 1 to " + MAX_PAGE_SIZE + ", was " + limit);
         }
         return answer(
                 backend.page(prefix, after, limit),
@@ -218,9 +218,9 @@ public final class LockAdmin {
     private Optional<LockStatus> force(String name, Predicate<LockStatus> isMeant, String reason, boolean immediately)
             throws InterruptedException {
         if (reason.isBlank()
-                || reason.length() > LONGEST_REASON
+                || reason.length() > MAX_REASON_LENGTH
                 || !LogText.escape(reason).equals(reason)) {
-            throw new IllegalArgumentException("reason must have 1 to " + LONGEST_REASON
+            throw new IllegalArgumentException("reason must have 1 to " + MAX_REASON_LENGTH
                     + " characters, without control characters and not only blanks, was '" + LogText.excerpt(reason)
                     + "'");
         }

@@ -16,8 +16,8 @@ import java.util.function.Supplier;
 public final class Patiently {
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final Duration PAUSE = Duration.ofMillis(200);
-    private static final Duration SHORTEST_POLL = Duration.ofMillis(10);
-    private static final Duration LONGEST_POLL = Duration.ofMillis(100);
+    private static final Duration MIN_POLL = Duration.ofMillis(10);
+    private static final Duration MAX_POLL = Duration.ofMillis(100);
     private static final int POLLS = 20;
 
     private Patiently() {}
@@ -93,7 +93,7 @@ public final class Patiently {
      */
     public static void pause(long began) {
         long pause = (System.nanoTime() - began) / POLLS;
-        LockSupport.parkNanos(Math.max(SHORTEST_POLL.toNanos(), Math.min(pause, LONGEST_POLL.toNanos())));
+        LockSupport.parkNanos(Math.max(MIN_POLL.toNanos(), Math.min(pause, MAX_POLL.toNanos())));
     }
 
     /**

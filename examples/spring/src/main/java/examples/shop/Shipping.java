@@ -17,7 +17,7 @@ class Shipping {
     record Shipped(long purchase, String sku, int quantity) {}
 
     private static final Codec<Shipped> SHIPPED = JacksonCodecs.of(Shipped.class);
-    private static final int MOST_IN_A_PARCEL = 20;
+    private static final int MAX_IN_A_PARCEL = 20;
 
     @Bean
     Saga<Long> shipment(Purchases purchases, Outbox outbox) {
@@ -27,7 +27,7 @@ class Shipping {
                 (step, id) -> purchases.findById(id).orElseThrow().packed = false);
         SagaStep<Long, Void> ship = SagaStep.local("ship", (step, id) -> {
             Purchase purchase = purchases.findById(id).orElseThrow();
-            if (purchase.quantity > MOST_IN_A_PARCEL) {
+            if (purchase.quantity > MAX_IN_A_PARCEL) {
                 throw new RefusedException("the parcel is too heavy");
             }
             outbox.send("mail", null, SHIPPED, new Shipped(id, purchase.sku, purchase.quantity));

@@ -32,7 +32,7 @@ final class LockSequence {
     /** A third of the TTL, and one more tick of the watchdog. */
     private static final Duration UNTIL_RENEWED = Duration.ofSeconds(13);
 
-    private static final Duration SHORTEST_LEASE = Duration.ofMillis(100);
+    private static final Duration MIN_LEASE = Duration.ofMillis(100);
 
     private final String name;
     private final List<LockPair> sides;
@@ -166,10 +166,10 @@ final class LockSequence {
         Servers.shared().redis().command("PEXPIRE", name, "1");
         for (Caller caller : callers) {
             if (caller.holdsAny()) {
-                caller.hold().extend(SHORTEST_LEASE);
+                caller.hold().extend(MIN_LEASE);
             }
         }
-        lose(SHORTEST_LEASE);
+        lose(MIN_LEASE);
     }
 
     private void lose(Duration after) {

@@ -20,15 +20,15 @@ import java.util.TreeMap;
 
 /** Reads files with settings, in the encodings that editors use. Messages never quote a line, which may have a password. */
 public final class ConfigText {
-    private static final int MOST_BYTES = 1024 * 1024;
+    private static final int MAX_BYTES = 1024 * 1024;
 
     private ConfigText() {}
 
     /** Returns the content without a byte order mark, or throws a {@link ConfigurationException}. */
     public static String read(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
-            byte[] bytes = in.readNBytes(MOST_BYTES + 1);
-            if (bytes.length > MOST_BYTES) {
+            byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+            if (bytes.length > MAX_BYTES) {
                 throw new ConfigurationException(file + " has more than 1 MB. Name a file with settings");
             }
             String text = decode(bytes);

@@ -29,7 +29,7 @@ public final class Credentials {
     private static final Logger log = LoggerFactory.getLogger(Credentials.class);
 
     /** The greatest size of a password file. Access tokens of cloud providers have several thousand bytes. */
-    private static final int MOST_BYTES = 64 * 1024;
+    private static final int MAX_BYTES = 64 * 1024;
 
     private final @Nullable String user;
     private final @Nullable PasswordFile file;
@@ -116,13 +116,13 @@ public final class Credentials {
         String read() {
             byte[] bytes;
             try (InputStream in = Files.newInputStream(Path.of(path))) {
-                bytes = in.readNBytes(MOST_BYTES + 1);
+                bytes = in.readNBytes(MAX_BYTES + 1);
             } catch (IOException | InvalidPathException e) {
                 // Without the path and the cause, because a password may have been set here by mistake.
                 throw unusable("cannot be read (" + e.getClass().getSimpleName() + ")");
             }
-            if (bytes.length > MOST_BYTES) {
-                throw unusable("has more than " + MOST_BYTES + " bytes");
+            if (bytes.length > MAX_BYTES) {
+                throw unusable("has more than " + MAX_BYTES + " bytes");
             }
             String text = decode(bytes);
             int start = text.startsWith("\uFEFF") ? 1 : 0;

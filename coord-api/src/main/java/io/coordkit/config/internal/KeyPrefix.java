@@ -17,7 +17,7 @@ public final class KeyPrefix {
     /** No prefix. */
     public static final KeyPrefix NONE = new KeyPrefix("");
 
-    private static final int LONGEST = 100;
+    private static final int MAX_LENGTH = 100;
     private static final Pattern SEPARATORS_AT_THE_ENDS = Pattern.compile("^/|[:/]$");
     private static final Pattern PART = Pattern.compile("[A-Za-z0-9_][A-Za-z0-9_.-]*");
     private static final Set<String> OWN_NAMES = Set.of("ck", "ckr", "coordkit");
@@ -44,8 +44,8 @@ public final class KeyPrefix {
     private static KeyPrefix parse(String key, String text) {
         String name = SEPARATORS_AT_THE_ENDS.matcher(text).replaceAll("");
         List<String> parts = List.of(name.split("[:/]", -1));
-        if (name.length() > LONGEST || !parts.stream().allMatch(PART.asMatchPredicate())) {
-            throw new ConfigurationException(key + " must be a name such as shop or apps/shop, of at most " + LONGEST
+        if (name.length() > MAX_LENGTH || !parts.stream().allMatch(PART.asMatchPredicate())) {
+            throw new ConfigurationException(key + " must be a name such as shop or apps/shop, of at most " + MAX_LENGTH
                     + " letters, digits and the characters _ . - : /, was '" + LogText.excerpt(text) + "'");
         }
         if (parts.subList(0, parts.size() - 1).stream().anyMatch(OWN_NAMES::contains)) {

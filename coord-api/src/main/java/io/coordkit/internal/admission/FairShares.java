@@ -48,7 +48,7 @@ public final class FairShares {
     private static final int SHORTER_IN_OVERLOAD = 5;
 
     /** Work that can be turned away never counts as older than this. So no backlog of confirms grows behind tries. */
-    private static final Duration MOST_URGENT = Duration.ofMillis(500);
+    private static final Duration MAX_URGENT_WAIT = Duration.ofMillis(500);
 
     private static final int HANGS_AFTER_USUAL_TIMES = 3;
     private static final int ANSWERS_IN_AVERAGE = 4;
@@ -85,7 +85,7 @@ public final class FairShares {
             long waited = now - first.since();
             return first.maxWait() == NO_LIMIT.toNanos()
                     ? waited
-                    : Math.min(waited, Math.min(MOST_URGENT.toNanos(), first.maxWait() / SHORTER_IN_OVERLOAD));
+                    : Math.min(waited, Math.min(MAX_URGENT_WAIT.toNanos(), first.maxWait() / SHORTER_IN_OVERLOAD));
         }
     }
 

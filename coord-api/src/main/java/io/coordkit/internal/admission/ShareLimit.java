@@ -12,8 +12,8 @@ import java.util.function.IntSupplier;
  * @param connectionsInUse that many stalled calls may be waiting in the database, so they bring their kind no permits
  */
 public record ShareLimit(int shared, int reserved, int extra, int mostPerKind, IntSupplier connectionsInUse) {
-    private static final int MOST_EXTRA = 3;
-    private static final int MOST_PER_KIND = 128;
+    private static final int MAX_EXTRA = 3;
+    private static final int MAX_PER_KIND = 128;
     private static final int PERMITS_PER_RESERVED = 8;
 
     /** With this factor, a hundred calls that hang have all begun after two stall times. */
@@ -34,7 +34,7 @@ public record ShareLimit(int shared, int reserved, int extra, int mostPerKind, I
 
     /** The default for the steps of sagas. While calls are stalled, up to three other kinds get a permit. */
     public static ShareLimit withExtras(int permits) {
-        return new ShareLimit(permits, 0, Math.min(MOST_EXTRA, (permits + 1) / 2), permits, () -> 0);
+        return new ShareLimit(permits, 0, Math.min(MAX_EXTRA, (permits + 1) / 2), permits, () -> 0);
     }
 
     /**
@@ -42,7 +42,7 @@ public record ShareLimit(int shared, int reserved, int extra, int mostPerKind, I
      * for one kind and twice as many for all.
      */
     public static ShareLimit growing(int permits, IntSupplier connectionsInUse) {
-        return new ShareLimit(permits, 0, MOST_EXTRA, MOST_PER_KIND, connectionsInUse);
+        return new ShareLimit(permits, 0, MAX_EXTRA, MAX_PER_KIND, connectionsInUse);
     }
 
     /** The greatest number of calls while none is stalled. */

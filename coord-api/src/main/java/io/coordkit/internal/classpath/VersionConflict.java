@@ -21,7 +21,7 @@ import java.util.stream.Stream;
  */
 public final class VersionConflict {
 
-    private static final int MOST_CAUSES = 20;
+    private static final int MAX_CAUSES = 20;
 
     /** The class of the missing member, as in {@code 'void io.vertx.core.Vertx.close(int)'}. */
     private static final Pattern OWNER = Pattern.compile("([\\w.$]+)\\.[\\w$<>]+\\(");
@@ -34,7 +34,7 @@ public final class VersionConflict {
     /** Returns the explanation if the failure or one of its causes is a linkage error. */
     public static Optional<ConfigurationException> in(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(MOST_CAUSES)
+                .limit(MAX_CAUSES)
                 .filter(LinkageError.class::isInstance)
                 .findFirst()
                 .map(VersionConflict::explain);

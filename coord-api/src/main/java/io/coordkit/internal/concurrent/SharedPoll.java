@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SharedPoll {
     /** One connection that hangs must not stop all workers. */
-    private static final Duration LONGEST_WAIT = Duration.ofMillis(100);
+    private static final Duration MAX_WAIT = Duration.ofMillis(100);
 
     private static final Logger log = LoggerFactory.getLogger(SharedPoll.class);
 
@@ -51,7 +51,7 @@ public final class SharedPoll {
         if (read.equals(own)) {
             run(query, own.isIdle());
         }
-        Duration wait = left(read, interval.compareTo(LONGEST_WAIT) < 0 ? interval : LONGEST_WAIT);
+        Duration wait = left(read, interval.compareTo(MAX_WAIT) < 0 ? interval : MAX_WAIT);
         try {
             return Uninterruptibly.get(read.isIdle(), wait).test(worker) ? left(read, interval) : Duration.ZERO;
         } catch (TimeoutException | ExecutionException e) {

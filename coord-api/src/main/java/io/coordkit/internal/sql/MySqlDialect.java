@@ -39,7 +39,7 @@ enum MySqlDialect implements Dialect {
     /** MariaDB turns a list of 1,000 values into a subquery. A statement may then lock more rows than those listed. */
     private static final int KEYS_AT_ONCE = 500;
     /** Limits the reading of keys whose rows are not deleted. */
-    private static final int MOST_ROUNDS = 10;
+    private static final int MAX_ROUNDS = 10;
 
     private static final String FLUSH = "innodb_flush_log_at_trx_commit";
     static final String PACKET = "max_allowed_packet";
@@ -430,7 +430,7 @@ enum MySqlDialect implements Dialect {
     @Override
     public int deleteSome(Statements sql, OldRows rows, int limit) throws SQLException {
         int deleted = 0;
-        for (int round = 0; round < MOST_ROUNDS && deleted < limit; round++) {
+        for (int round = 0; round < MAX_ROUNDS && deleted < limit; round++) {
             int wanted = limit - deleted;
             List<List<Object>> keys = sql.list(
                     row -> values(row, rows.key()),

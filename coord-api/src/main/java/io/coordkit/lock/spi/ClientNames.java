@@ -9,7 +9,7 @@ import java.util.Locale;
 /** Creates names for lock clients. The name shows an operator which process holds a lock. */
 public final class ClientNames {
     private static final int RANDOM_BYTES = 16;
-    private static final int LONGEST_HOST = 32;
+    private static final int MAX_HOST_LENGTH = 32;
     private static final String PROCESS = host() + "." + ProcessHandle.current().pid() + ".";
 
     private ClientNames() {}
@@ -32,6 +32,6 @@ public final class ClientNames {
             name = "unknown";
         }
         String plain = name.toLowerCase(Locale.ROOT).replaceAll("[^a-z0-9-]+", "-");
-        return plain.substring(0, Math.min(plain.length(), LONGEST_HOST));
+        return plain.substring(0, Math.min(plain.length(), MAX_HOST_LENGTH));
     }
 }

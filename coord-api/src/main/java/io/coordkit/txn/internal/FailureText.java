@@ -27,7 +27,7 @@ public final class FailureText {
     static final int MAX_CAUSES = 20;
 
     /** Enough for our own advice, which follows the database's words in some of these exceptions. */
-    private static final int LONGEST_OF_SQL = 500;
+    private static final int MAX_SQL_TEXT_LENGTH = 500;
 
     private static final Pattern CLASS_AND_MESSAGE = Pattern.compile("(?s)(?:[\\w$]+\\.)*([A-Z][\\w$]*): (.+)");
     private static final String BEFORE_STATEMENT_OF_H2 = "; SQL statement:";
@@ -85,7 +85,7 @@ public final class FailureText {
             String line = message(failure);
             return failure instanceof CoordException
                     ? line
-                    : LogText.escape(line.substring(0, Math.min(line.length(), LONGEST_OF_SQL)));
+                    : LogText.escape(line.substring(0, Math.min(line.length(), MAX_SQL_TEXT_LENGTH)));
         }
         // Only toString has the original class of an exception whose passwords were hidden.
         String text = SecretMasking.hide(failure.toString());

@@ -36,7 +36,7 @@ public final class StuckNote {
     private static final String FAILURE = "error: ";
 
     /** Enough for the longest names, and the code of the answer. */
-    private static final int LEAST_SHARE = 160;
+    private static final int MIN_SHARE = 160;
 
     private static final Pattern PART =
             Pattern.compile("(?s)(?:branch )?(\\S+) \\((\\S+)\\): (\\d{1,9}) attempts, last ?(.*)");
@@ -57,7 +57,7 @@ public final class StuckNote {
         if (parts.size() < 2 || whole.length() < TxnLog.MAX_NOTE) {
             return whole;
         }
-        int share = Math.max(LEAST_SHARE, TxnLog.MAX_NOTE / parts.size() - "...; ".length());
+        int share = Math.max(MIN_SHARE, TxnLog.MAX_NOTE / parts.size() - "...; ".length());
         return parts.stream()
                 .map(part -> part.length() <= share ? part : part.substring(0, share) + "...")
                 .collect(Collectors.joining("; "));

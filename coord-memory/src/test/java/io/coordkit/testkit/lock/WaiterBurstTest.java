@@ -35,7 +35,7 @@ import org.junit.jupiter.api.Test;
 
 /** Waiters that queue in their client, because they have a lease or come in a burst, under a clock that the test moves. */
 class WaiterBurstTest {
-    private static final int MOST_IN_STORE = 256;
+    private static final int MAX_IN_STORE = 256;
     private static final Duration WAIT = ofHours(1);
 
     private final ManualScheduler time = new ManualScheduler();
@@ -261,8 +261,8 @@ class WaiterBurstTest {
     @Test
     void readerBehindUnansweredReaders_isNotToldThatTheLockIsBusy() {
         wire.holdAnswers();
-        List<CompletableFuture<Hold>> first = waiters(MOST_IN_STORE, reader);
-        waiters(MOST_IN_STORE, reader);
+        List<CompletableFuture<Hold>> first = waiters(MAX_IN_STORE, reader);
+        waiters(MAX_IN_STORE, reader);
         CompletableFuture<Hold> last = reader.acquireAsync(ofMillis(50));
         wire.releaseEarlierAnswers();
         first.forEach(WaiterBurstTest::now);
@@ -285,7 +285,7 @@ class WaiterBurstTest {
     @Test
     void waiterThatIsHeldBack_tellsABusyLockFromAnOutage_andSendsNothing() {
         now(other.readWrite("job").write().acquireAsync(WAIT));
-        waiters(MOST_IN_STORE, reader);
+        waiters(MAX_IN_STORE, reader);
 
         CompletableFuture<Hold> busy = reader.acquireAsync(ofSeconds(3));
         time.advance(ofSeconds(3));
@@ -297,13 +297,13 @@ class WaiterBurstTest {
 
         assertThatThrownBy(() -> now(busy)).hasCauseInstanceOf(LockTimeoutException.class);
         assertThatThrownBy(() -> now(unreachable)).hasCauseInstanceOf(LockUnreachableException.class);
-        assertThat(wire.requests()).isEqualTo(MOST_IN_STORE);
+        assertThat(wire.requests()).isEqualTo(MAX_IN_STORE);
     }
 
     @Test
     void shortWaitThatIsHeldBack_endsInTime() throws Exception {
         now(other.readWrite("job").write().acquireAsync(WAIT));
-        waiters(MOST_IN_STORE, reader);
+        waiters(MAX_IN_STORE, reader);
 
         long start = System.nanoTime();
         for (int i = 0; i < 20; i++) {
@@ -328,9 +328,9 @@ class WaiterBurstTest {
     @Test
     void waitersThatLeave_makeRoomForThoseHeldBack() {
         Hold writer = now(other.readWrite("job").write().acquireAsync(WAIT));
-        List<CompletableFuture<Hold>> all = waiters(MOST_IN_STORE + 2, reader);
-        all.subList(0, MOST_IN_STORE + 1).forEach(each -> each.cancel(false));
+        List<CompletableFuture<Hold>> all = waiters(MAX_IN_STORE + 2, reader);
+        all.subList(0, MAX_IN_STORE + 1).forEach(each -> each.cancel(false));
         writer.close();
-        assertThat(now(all.get(MOST_IN_STORE + 1)).isHeld()).isTrue();
+        assertThat(now(all.get(MAX_IN_STORE + 1)).isHeld()).isTrue();
     }
 }

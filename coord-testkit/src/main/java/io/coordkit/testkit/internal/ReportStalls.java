@@ -27,10 +27,10 @@ public final class ReportStalls
     static final String ENABLED = "coordkit.report-stalls";
 
     private static final Namespace NAMESPACE = Namespace.create(ReportStalls.class);
-    private static final int MOST_CAUSES = 20; // causes may form a circle
+    private static final int MAX_CAUSES = 20; // causes may form a circle
 
     /** A stall of one second does not explain why a test has waited in vain for a minute. */
-    private static final int LONGEST_TEST_IN_STALLS = 20;
+    private static final int MAX_TEST_IN_STALLS = 20;
 
     private record Start(StallMeter meter, Duration earlierStalls, long nanoTime) {}
 
@@ -81,9 +81,9 @@ public final class ReportStalls
 
     /** A stall can explain a timeout, or one of Coordkit's exceptions. It never explains a wrong result. */
     static boolean explains(Duration stall, Duration ofTest, Throwable failure) {
-        return stall.multipliedBy(LONGEST_TEST_IN_STALLS).compareTo(ofTest) > 0
+        return stall.multipliedBy(MAX_TEST_IN_STALLS).compareTo(ofTest) > 0
                 && Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                        .limit(MOST_CAUSES)
+                        .limit(MAX_CAUSES)
                         .anyMatch(cause -> cause instanceof TooLate
                                 || cause instanceof TimeoutException
                                 || cause instanceof ServerTimeoutException

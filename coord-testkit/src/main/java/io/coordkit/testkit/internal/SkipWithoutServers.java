@@ -21,7 +21,7 @@ import org.junit.jupiter.api.extension.TestExecutionExceptionHandler;
  */
 public final class SkipWithoutServers
         implements ExecutionCondition, TestExecutionExceptionHandler, LifecycleMethodExecutionExceptionHandler {
-    private static final int MOST_CAUSES = 20; // causes may form a circle
+    private static final int MAX_CAUSES = 20; // causes may form a circle
 
     @Override
     public ConditionEvaluationResult evaluateExecutionCondition(ExtensionContext test) {
@@ -77,7 +77,7 @@ public final class SkipWithoutServers
 
     private static Optional<Throwable> missingServer(Throwable failure) {
         return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(MOST_CAUSES)
+                .limit(MAX_CAUSES)
                 .filter(MissingServer.class::isInstance)
                 .findFirst();
     }

@@ -14,7 +14,7 @@ import java.util.function.LongSupplier;
  */
 final class StallMeter implements AutoCloseable {
     private static final Duration INTERVAL = Duration.ofMillis(100);
-    private static final Duration SHORTEST_STALL = Duration.ofSeconds(1);
+    private static final Duration MIN_STALL = Duration.ofSeconds(1);
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor(task -> {
         Thread thread = new Thread(task, "stall-meter");
@@ -47,7 +47,7 @@ final class StallMeter implements AutoCloseable {
         long now = ticker.getAsLong();
         Duration gap = Duration.ofNanos(now - lastReading);
         lastReading = Math.max(lastReading - now, 0) + now; // a collection within a reading sets the ticker back
-        if (gap.compareTo(SHORTEST_STALL) >= 0) {
+        if (gap.compareTo(MIN_STALL) >= 0) {
             total = total.plus(gap);
         }
         return total;

@@ -42,7 +42,7 @@ import org.junit.jupiter.api.extension.ReflectiveInvocationContext;
  */
 public final class BaseLine implements BeforeAllCallback, BeforeEachCallback, AfterAllCallback, InvocationInterceptor {
     /** The maximum wait until everything is gone: twice the longest TTL in the contract. */
-    private static final Duration LONGEST_WAIT = Duration.ofMinutes(2);
+    private static final Duration MAX_WAIT = Duration.ofMinutes(2);
 
     private static final Duration POLL = Duration.ofMillis(50);
 
@@ -89,7 +89,7 @@ public final class BaseLine implements BeforeAllCallback, BeforeEachCallback, Af
 
     /** Creates a check of this JVM's threads. */
     public static BaseLine ofThreads() {
-        return new BaseLine(LONGEST_WAIT);
+        return new BaseLine(MAX_WAIT);
     }
 
     /** Creates a check of this JVM's threads that waits up to the given time until everything is gone. */

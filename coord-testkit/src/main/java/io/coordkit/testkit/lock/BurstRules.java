@@ -23,7 +23,7 @@ import java.util.function.IntFunction;
 /** Tests one lock with many waiters of one client, living or dead. Part of {@link LockBackendContract}. */
 abstract class BurstRules extends ReentryRules {
     /** How many waiters of one client can have a position of their own in the queue of one lock. */
-    private static final int MOST_IN_STORE = 256;
+    private static final int MAX_IN_STORE = 256;
 
     private static final int BURST = 2_000;
     private static final int DEAD = 50;
@@ -40,7 +40,7 @@ abstract class BurstRules extends ReentryRules {
                 wire,
                 client,
                 client.mutex(name).withLease(LONG_TTL),
-                options(LONG_TTL).fair() ? MOST_IN_STORE : 1,
+                options(LONG_TTL).fair() ? MAX_IN_STORE : 1,
                 TestSize.of(12, BURST),
                 number -> client.mutex(name).withLease(LONG_TTL));
         assertThat(tokens).doesNotHaveDuplicates();
@@ -59,8 +59,8 @@ abstract class BurstRules extends ReentryRules {
                 wire,
                 client,
                 lock.write(),
-                MOST_IN_STORE,
-                TestSize.of(MOST_IN_STORE + 10, BURST),
+                MAX_IN_STORE,
+                TestSize.of(MAX_IN_STORE + 10, BURST),
                 number -> number % READERS_PER_WRITER == 0 ? lock.write() : lock.read());
     }
 

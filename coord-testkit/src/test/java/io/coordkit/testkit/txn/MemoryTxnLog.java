@@ -66,7 +66,7 @@ final class MemoryTxnLog implements TxnLog {
     }
 
     /** The maximum number of payload bytes in a decision. */
-    private static final int MOST = 3 << 20;
+    private static final int MAX_BYTES = 3 << 20;
 
     private final Store store;
     private final Map<String, Entry> entries;
@@ -122,7 +122,7 @@ final class MemoryTxnLog implements TxnLog {
     @Override
     public Optional<String> tooLarge(List<TxnBranch> branches) {
         int size = branches.stream().mapToInt(branch -> branch.payload().size()).sum();
-        return size <= MOST ? Optional.empty() : Optional.of(size + " bytes are more than " + MOST);
+        return size <= MAX_BYTES ? Optional.empty() : Optional.of(size + " bytes are more than " + MAX_BYTES);
     }
 
     @Override

@@ -21,7 +21,7 @@ import java.util.function.LongSupplier;
  * <p>Thread-safe. {@link #close} closes the generators but not the allocator.
  */
 public final class Segments implements AutoCloseable {
-    private static final int LEAST_SHARES = 1_000;
+    private static final int MIN_SHARES = 1_000;
 
     private final RangeAllocator allocator;
     private final SegmentOptions options;
@@ -145,7 +145,7 @@ public final class Segments implements AutoCloseable {
      * each day.
      */
     static int shareOfADay(int digits) {
-        return (int) Math.max(1, Math.round(Math.pow(10, digits)) / LEAST_SHARES);
+        return (int) Math.max(1, Math.round(Math.pow(10, digits)) / MIN_SHARES);
     }
 
     private void requireOpen() {

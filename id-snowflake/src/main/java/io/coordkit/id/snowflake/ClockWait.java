@@ -23,7 +23,7 @@ final class ClockWait {
      * The longest single pause. After each pause, the thread checks whether the clock was set or the generator was
      * closed.
      */
-    private static final long LONGEST_SLEEP_NANOS = 20_000_000;
+    private static final long MAX_SLEEP_NANOS = 20_000_000;
 
     private final String tag;
     private final LongSupplier ticker;
@@ -90,7 +90,7 @@ final class ClockWait {
                                     + condition.whyLate(Duration.ofNanos(left)),
                             null);
                 }
-                long requested = Math.max(pause, Math.min(left, LONGEST_SLEEP_NANOS));
+                long requested = Math.max(pause, Math.min(left, MAX_SLEEP_NANOS));
                 park.accept(requested);
                 // Clears the interrupt flag, because a thread does not park while it is set.
                 interrupted |= Thread.interrupted();

@@ -35,7 +35,7 @@ final class IdPositions {
     private static final long ENDED = Long.MAX_VALUE - 1;
 
     private static final Duration CATCH_UP = Duration.ofMillis(100);
-    private static final Duration LONGEST_QUEUE = Duration.ofSeconds(1);
+    private static final Duration MAX_QUEUE = Duration.ofSeconds(1);
 
     private final AtomicLong last = new AtomicLong();
     /** The latest time unit in which a caller has claimed a position before the unit began. */
@@ -83,7 +83,7 @@ final class IdPositions {
         this.ticker = ticker;
         this.wallClock = wallClock;
         this.catchUpUnits = unitsIn(CATCH_UP);
-        this.queueUnits = unitsIn(LONGEST_QUEUE);
+        this.queueUnits = unitsIn(MAX_QUEUE);
         this.randomStarts = 1L << (layout.sequenceBits() - 1);
     }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** Ids are spread evenly modulo powers of two at every rate, so that shards chosen by remainder are balanced. */
 class SkewTest {
-    private static final int MOST_SHARDS = 1024;
+    private static final int MAX_SHARDS = 1024;
     private static final int PER_SHARD = 10;
 
     @ParameterizedTest
@@ -31,16 +31,16 @@ class SkewTest {
                 () -> {});
         clock.advanceNanos(1_000_000); // the first ids have the next millisecond
         long step = Duration.ofSeconds(1).toNanos() / perSecond;
-        int[] all = new int[MOST_SHARDS];
-        int[] oneOfEach = new int[MOST_SHARDS];
+        int[] all = new int[MAX_SHARDS];
+        int[] oneOfEach = new int[MAX_SHARDS];
         // Ids of one millisecond are consecutive. One random id from each millisecond gives independent samples.
         Random random = new Random(perSecond);
         int together = Math.max(1, perSecond / 1_000);
-        for (int i = 0; i < MOST_SHARDS * PER_SHARD; i++) {
+        for (int i = 0; i < MAX_SHARDS * PER_SHARD; i++) {
             int chosen = random.nextInt(together);
             for (int j = 0; j < together; j++) {
                 clock.advanceNanos(step);
-                int remainder = (int) (ids.next() % MOST_SHARDS);
+                int remainder = (int) (ids.next() % MAX_SHARDS);
                 all[remainder]++;
                 if (j == chosen) {
                     oneOfEach[remainder]++;
@@ -48,7 +48,7 @@ class SkewTest {
             }
         }
 
-        for (int shards = 2; shards <= MOST_SHARDS; shards *= 2) {
+        for (int shards = 2; shards <= MAX_SHARDS; shards *= 2) {
             assertThat(chiSquared(oneOfEach, shards))
                     .as("chi-squared of %d shards, one id of each millisecond", shards)
                     .isLessThan(limit(shards - 1));
@@ -64,7 +64,7 @@ class SkewTest {
         double sum = 0;
         for (int shard = 0; shard < shards; shard++) {
             double count = 0;
-            for (int i = shard; i < MOST_SHARDS; i += shards) {
+            for (int i = shard; i < MAX_SHARDS; i += shards) {
                 count += counts[i];
             }
             sum += (count - expected) * (count - expected) / expected;

@@ -29,7 +29,7 @@ abstract class UnderKafkaLoad extends OnBroker {
     private static final int WRITERS = 4;
 
     /** On a busy machine, the writers would otherwise outrun the brokers. */
-    private static final int MOST_WAITING = 1_000;
+    private static final int MAX_WAITING = 1_000;
 
     private static final String WAITING = "(SELECT COUNT(*) FROM coordkit_outbox)";
     private static final String WRITTEN = "(SELECT SUM(written) FROM counter)";
@@ -106,7 +106,7 @@ abstract class UnderKafkaLoad extends OnBroker {
     }
 
     private void awaitRoom() {
-        while (isWriting.get() && number("SELECT " + WAITING) > MOST_WAITING) {
+        while (isWriting.get() && number("SELECT " + WAITING) > MAX_WAITING) {
             LockSupport.parkNanos(Duration.ofMillis(500).toNanos());
         }
     }

@@ -8,7 +8,7 @@ import java.util.regex.Pattern;
  * is limited, because each of them makes new time series in the metrics system. Thread-safe.
  */
 final class LockNameFamilies {
-    private static final int LONGEST = 64;
+    private static final int MAX_LENGTH = 64;
     private static final String UUID = "\\p{XDigit}{8}-\\p{XDigit}{4}-";
     /** What may follow a family: separators, a colon or slash, a word with a digit, or a UUID. */
     private static final String REST = "[\\s._#-]*(?:[:/].*)?|[\\s._#-]+(?:[^:/\\d\\s._#-]*\\d|" + UUID + ").*|\\d.*";
@@ -27,7 +27,7 @@ final class LockNameFamilies {
 
     String of(String lock) {
         Matcher name = FAMILY.matcher(lock);
-        if (!name.matches() || name.group(1).length() > LONGEST) {
+        if (!name.matches() || name.group(1).length() > MAX_LENGTH) {
             return TagValues.OTHER;
         }
         return known.of(name.group(1));

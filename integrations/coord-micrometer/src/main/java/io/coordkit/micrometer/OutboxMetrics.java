@@ -14,10 +14,10 @@ import java.util.stream.LongStream;
 
 /** The metrics of messages. Thread-safe. */
 final class OutboxMetrics {
-    private static final int MOST_DESTINATIONS = 50;
+    private static final int MAX_DESTINATIONS = 50;
 
     private final MeterRegistry registry;
-    private final TagValues destinations = new TagValues(MOST_DESTINATIONS);
+    private final TagValues destinations = new TagValues(MAX_DESTINATIONS);
 
     /** The backlogs that are not empty, by their tags and destinations. Several destinations share the tag "other". */
     private final Map<Tags, Map<String, Backlog>> backlogs = new ConcurrentHashMap<>();

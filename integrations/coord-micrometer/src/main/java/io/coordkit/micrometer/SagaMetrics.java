@@ -15,14 +15,14 @@ import java.util.stream.Collectors;
 
 /** The metrics of sagas. Thread-safe. */
 final class SagaMetrics {
-    private static final int MOST_NAMES = 50;
-    private static final int MOST_VERSIONS = 200;
-    private static final int MOST_STEPS = 500;
+    private static final int MAX_NAMES = 50;
+    private static final int MAX_VERSIONS = 200;
+    private static final int MAX_STEPS = 500;
 
     private final MeterRegistry registry;
-    private final TagValues names = new TagValues(MOST_NAMES);
-    private final TagValues versions = new TagValues(MOST_VERSIONS);
-    private final TagValues steps = new TagValues(MOST_STEPS);
+    private final TagValues names = new TagValues(MAX_NAMES);
+    private final TagValues versions = new TagValues(MAX_VERSIONS);
+    private final TagValues steps = new TagValues(MAX_STEPS);
     private final Set<Tags> withGauges = ConcurrentHashMap.newKeySet();
 
     /** The last count. Several versions share the tag "other". */

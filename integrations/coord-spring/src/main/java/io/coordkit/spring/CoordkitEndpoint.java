@@ -27,7 +27,7 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
  */
 @Endpoint(id = "coordkit", defaultAccess = Access.READ_ONLY)
 public final class CoordkitEndpoint {
-    private static final int MOST = 100;
+    private static final int MAX_ENTRIES = 100;
 
     private final ObjectProvider<LockClient> locks;
     private final ObjectProvider<IdGenerator> ids;
@@ -59,13 +59,13 @@ public final class CoordkitEndpoint {
         all.put(
                 "unfinishedTransactions",
                 services().flatMap(CoordkitEndpoint::unfinished).toList());
-        all.putAll(sections.show(MOST));
+        all.putAll(sections.show(MAX_ENTRIES));
         return all;
     }
 
     private static Object names(LockClient client) throws InterruptedException {
         try {
-            return client.admin().list("", MOST);
+            return client.admin().list("", MAX_ENTRIES);
         } catch (CoordException e) {
             return String.valueOf(e.getMessage());
         }
@@ -77,7 +77,7 @@ public final class CoordkitEndpoint {
 
     private static Stream<Map<String, Object>> unfinished(TxnService service) {
         try {
-            return service.unfinished(MOST).stream().map(CoordkitEndpoint::shown);
+            return service.unfinished(MAX_ENTRIES).stream().map(CoordkitEndpoint::shown);
         } catch (CoordException e) {
             return Stream.of(Map.of("error", String.valueOf(e.getMessage())));
         }

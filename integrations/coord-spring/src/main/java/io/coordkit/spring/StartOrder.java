@@ -28,7 +28,7 @@ record StartOrder(ConfigurableListableBeanFactory beans) {
     private static final Logger log = LoggerFactory.getLogger(StartOrder.class);
 
     /** Each of them needs room on the stack. */
-    private static final int MOST_WAITING = 100;
+    private static final int MAX_WAITING = 100;
 
     /**
      * A coordinator with a fixed name replaces the running one of that name. So a start that is going to fail should fail
@@ -50,7 +50,7 @@ record StartOrder(ConfigurableListableBeanFactory beans) {
      */
     void beforeWaitOf(String bean, List<String> leasing) {
         if (leasing.contains(bean)
-                && leasing.stream().filter(beans::isCurrentlyInCreation).count() < MOST_WAITING) {
+                && leasing.stream().filter(beans::isCurrentlyInCreation).count() < MAX_WAITING) {
             leasing.stream()
                     .filter(name -> isEagerAndNotBegun(name) && !beans.containsSingleton(name))
                     .filter(name -> CoordkitAutoConfiguration.PARTS.equals(

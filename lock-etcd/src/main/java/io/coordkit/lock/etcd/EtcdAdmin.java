@@ -30,7 +30,7 @@ class EtcdAdmin implements AdminBackend {
     private static final int KEYS_PER_PAGE = 1_000;
 
     /** Each lock of a page takes two more calls. */
-    private static final int MOST_INSPECTED = 200;
+    private static final int MAX_INSPECTED = 200;
 
     final EtcdLayout layout;
     final EtcdAdminTransactions queries;
@@ -130,7 +130,7 @@ class EtcdAdmin implements AdminBackend {
     @Override
     public final CompletionStage<LockPage> page(String prefix, String after, int limit) {
         ByteSequence from = after.isEmpty() ? scanned() : EtcdLayout.endOf(EtcdLayout.bytes(queue(after)));
-        int most = Math.min(limit, MOST_INSPECTED);
+        int most = Math.min(limit, MAX_INSPECTED);
         return calls.call("list of locks", () -> queries.page(from, EtcdLayout.endOf(scanned()), KEYS_PER_PAGE))
                 .thenCompose(reply -> {
                     List<String> read = reply.getKvs().stream()

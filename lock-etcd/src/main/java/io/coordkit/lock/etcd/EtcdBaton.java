@@ -21,7 +21,7 @@ import java.util.Optional;
  */
 record EtcdBaton(String queue, List<Successor> waiters) {
     /** How many waiters one read fetches. Each one adds about 25 bytes to a baton, and so to etcd's history. */
-    static final int MOST_WAITERS = 32;
+    static final int MAX_WAITERS = 32;
 
     private static final String FORMAT = "1";
 

@@ -40,8 +40,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  */
 final class EtcdGroupCommit {
     private static final Duration RELEASE_DELAY = Duration.ofNanos(100_000);
-    private static final Duration LONGEST_DELAY = Duration.ofMillis(1);
-    private static final int MOST_IN_FLIGHT = 2;
+    private static final Duration MAX_DELAY = Duration.ofMillis(1);
+    private static final int MAX_IN_FLIGHT = 2;
 
     private final EtcdTransactions etcd;
     private final Queue<Change> waiting = new ConcurrentLinkedQueue<>();
@@ -83,10 +83,10 @@ final class EtcdGroupCommit {
     CompletableFuture<TxnResponse> enter(EtcdKeys keys, long lease) {
         Change change = new Change(keys, lease, true, 0, Optional.empty(), new CompletableFuture<>());
         waiting.add(change);
-        if (inFlight.get() < MOST_IN_FLIGHT) {
+        if (inFlight.get() < MAX_IN_FLIGHT) {
             sendAll();
         } else {
-            sendWithin(LONGEST_DELAY);
+            sendWithin(MAX_DELAY);
         }
         return change.answer().thenApply(Optional::orElseThrow);
     }
@@ -101,7 +101,7 @@ final class EtcdGroupCommit {
         Change change = new Change(keys, lease, false, revision, baton, new CompletableFuture<>());
         releasing.put(change.queue(), change);
         waiting.add(change);
-        sendWithin(inFlight.get() < MOST_IN_FLIGHT ? RELEASE_DELAY : LONGEST_DELAY);
+        sendWithin(inFlight.get() < MAX_IN_FLIGHT ? RELEASE_DELAY : MAX_DELAY);
         return change.answer().thenAccept(reply -> {});
     }
 

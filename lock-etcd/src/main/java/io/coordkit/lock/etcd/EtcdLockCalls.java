@@ -17,8 +17,8 @@ import java.util.function.Supplier;
 record EtcdLockCalls(Duration limit, CallTimeouts timeouts) {
     private static final int ATTEMPTS = 3;
     private static final Duration PAUSE = Duration.ofMillis(50);
-    private static final Duration SHORTEST = Duration.ofMillis(500);
-    private static final Duration LONGEST = Duration.ofSeconds(1);
+    private static final Duration MIN_TIMEOUT = Duration.ofMillis(500);
+    private static final Duration MAX_TIMEOUT = Duration.ofSeconds(1);
 
     EtcdLockCalls(Duration limit) {
         this(limit, new CallTimeouts(limit));
@@ -30,8 +30,8 @@ record EtcdLockCalls(Duration limit, CallTimeouts timeouts) {
      */
     static EtcdLockCalls within(Duration ttl) {
         Duration eighth = ttl.dividedBy(8);
-        Duration atLeast = eighth.compareTo(SHORTEST) < 0 ? SHORTEST : eighth;
-        return new EtcdLockCalls(atLeast.compareTo(LONGEST) > 0 ? LONGEST : atLeast);
+        Duration atLeast = eighth.compareTo(MIN_TIMEOUT) < 0 ? MIN_TIMEOUT : eighth;
+        return new EtcdLockCalls(atLeast.compareTo(MAX_TIMEOUT) > 0 ? MAX_TIMEOUT : atLeast);
     }
 
     /**

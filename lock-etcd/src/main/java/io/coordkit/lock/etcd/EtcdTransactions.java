@@ -325,7 +325,7 @@ final class EtcdTransactions {
                 .withMinCreateRevision(revision + 1)
                 .withSortField(SortTarget.CREATE)
                 .withSortOrder(SortOrder.ASCEND)
-                .withLimit(EtcdBaton.MOST_WAITERS)
+                .withLimit(EtcdBaton.MAX_WAITERS)
                 .build();
     }
 

@@ -28,7 +28,7 @@ final class EtcdWatch {
      * How long the client library has to resume a broken watch. It usually does this after half a second. After the
      * longer time, the watch is given up, because the library does not resume a watch that etcd refused to create.
      */
-    private static final Duration LONGEST_BREAK = Duration.ofSeconds(2);
+    private static final Duration MAX_BREAK = Duration.ofSeconds(2);
 
     private final Watch watches;
     private final Runnable wake;
@@ -133,7 +133,7 @@ final class EtcdWatch {
         @Override
         public void onError(Throwable failure) {
             int broken = breaks.incrementAndGet();
-            SharedTimer.after(LONGEST_BREAK, () -> {
+            SharedTimer.after(MAX_BREAK, () -> {
                 if (!over && resumedBreaks < broken && breaks.get() == broken) {
                     end();
                     wake.run(); // the next request starts a new watch

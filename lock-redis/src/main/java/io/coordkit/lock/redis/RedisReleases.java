@@ -20,7 +20,7 @@ import java.util.function.Function;
  * lock, which does not wait for the release, rarely overtakes it. Thread-safe.
  */
 final class RedisReleases {
-    private static final int MOST_PER_CALL = 500;
+    private static final int MAX_PER_CALL = 500;
     private static final int CALLS_IN_ORDER = 4;
 
     private final Function<List<Release>, CompletionStage<?>> send;
@@ -81,7 +81,7 @@ final class RedisReleases {
         private void sendBatch() {
             List<Release> batch = new ArrayList<>();
             synchronized (this) {
-                while (batch.size() < MOST_PER_CALL && !waiting.isEmpty()) {
+                while (batch.size() < MAX_PER_CALL && !waiting.isEmpty()) {
                     batch.add(waiting.remove());
                 }
                 calls -= batch.isEmpty() ? 1 : 0;

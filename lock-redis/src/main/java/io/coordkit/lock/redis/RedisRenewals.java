@@ -19,7 +19,7 @@ import java.util.stream.Collectors;
  * group of lock names that share a cluster slot. Immutable.
  */
 final class RedisRenewals {
-    private static final int MOST_PER_CALL = 500;
+    private static final int MAX_PER_CALL = 500;
 
     private final RedisLockBackend backend;
 
@@ -38,8 +38,8 @@ final class RedisRenewals {
                 .collect(Collectors.groupingBy(
                         request -> new Group(request.keys().bucket(), request.renewal())))
                 .forEach((group, requests) -> {
-                    for (int from = 0; from < requests.size(); from += MOST_PER_CALL) {
-                        int to = Math.min(requests.size(), from + MOST_PER_CALL);
+                    for (int from = 0; from < requests.size(); from += MAX_PER_CALL) {
+                        int to = Math.min(requests.size(), from + MAX_PER_CALL);
                         renewBatch(group, requests.subList(from, to), promises);
                     }
                 });

@@ -32,7 +32,7 @@ import org.slf4j.LoggerFactory;
 /** The independent Redis servers that vote for locks. Their number is odd. Thread-safe. */
 final class RedlockNodes implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(RedlockNodes.class);
-    private static final int FEWEST = 3;
+    private static final int MIN_NODES = 3;
     private static final Duration START_LIMIT = Duration.ofSeconds(5);
     private static final Duration SLOW_START_LIMIT = Duration.ofMinutes(1);
     private static final long MANY_CLASSES = 20; // after the first connection, hardly any classes are loaded
@@ -104,10 +104,10 @@ final class RedlockNodes implements AutoCloseable {
             LongSupplier ticker,
             LongSupplier loadedClasses,
             boolean owned) {
-        if (accesses.size() < FEWEST || accesses.size() % 2 == 0) {
-            throw new ConfigurationException("Redlock needs an odd number of independent nodes, " + FEWEST
+        if (accesses.size() < MIN_NODES || accesses.size() % 2 == 0) {
+            throw new ConfigurationException("Redlock needs an odd number of independent nodes, " + MIN_NODES
                     + " or more, was given " + accesses.size()
-                    + (accesses.size() < FEWEST ? "" : ". With one node less, as many nodes may fail"));
+                    + (accesses.size() < MIN_NODES ? "" : ". With one node less, as many nodes may fail"));
         }
         Set<String> labels = new HashSet<>();
         for (Access access : accesses) {

@@ -23,7 +23,7 @@ import javax.sql.DataSource;
  */
 final class SqlDatabase implements AutoCloseable {
     /** How many connections are in use at the same time, at most: 2 for renewals, one for notifications, 5 for all else. */
-    static final int MOST_CONNECTIONS = 8;
+    static final int MAX_CONNECTIONS = 8;
 
     /** Shorter than the time for an answer, so that the pool can report why there is no connection. */
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(3);
@@ -48,7 +48,7 @@ final class SqlDatabase implements AutoCloseable {
         this.rows = rows;
         this.statements = client.sqlExecutor(ConnectionUse.STATEMENTS, LIMITS);
         this.renewing = client.sqlExecutor(ConnectionUse.RENEWALS, LIMITS);
-        this.calls = new SqlLockCalls(client.executor(NAME, MOST_CONNECTIONS - 3), label, SqlFailureKind::isContention);
+        this.calls = new SqlLockCalls(client.executor(NAME, MAX_CONNECTIONS - 3), label, SqlFailureKind::isContention);
         this.renewals = new SqlRenewals(
                 rows,
                 renewing,
@@ -83,7 +83,7 @@ final class SqlDatabase implements AutoCloseable {
         String label = LABEL + " " + JdbcUrl.place(url);
         UrlSource source = new UrlSource(
                 context.isReadOnly() ? UrlSource.existing(url) : url, login, CONNECT_TIMEOUT, SOCKET_TIMEOUT);
-        OwnPool pool = OwnPool.open(source, NAME, MOST_CONNECTIONS, CONNECT_TIMEOUT, label);
+        OwnPool pool = OwnPool.open(source, NAME, MAX_CONNECTIONS, CONNECT_TIMEOUT, label);
         try {
             return open(pool, schema, context, label, pool::close);
         } catch (Throwable e) {

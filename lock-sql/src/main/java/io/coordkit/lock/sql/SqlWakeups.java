@@ -44,8 +44,8 @@ import org.slf4j.LoggerFactory;
  * Thread-safe.
  */
 final class SqlWakeups implements NotificationListener.Subscriber, AutoCloseable {
-    static final Duration SHORTEST_POLL = Duration.ofMillis(5);
-    static final Duration LONGEST_POLL = Duration.ofSeconds(1);
+    static final Duration MIN_POLL = Duration.ofMillis(5);
+    static final Duration MAX_POLL = Duration.ofSeconds(1);
     static final Duration POLL_WITH_NOTIFICATIONS = Duration.ofSeconds(5);
 
     /** When a released lock is no longer reserved for the notified waiter, in milliseconds. */
@@ -58,8 +58,8 @@ final class SqlWakeups implements NotificationListener.Subscriber, AutoCloseable
     private static final Duration LONG_WAIT = Duration.ofMillis(100);
 
     private static final int PART_OF_WAIT = 10;
-    private static final Duration SHORTEST_STEP = Duration.ofMillis(5);
-    private static final Duration LONGEST_STEP = Duration.ofMillis(50);
+    private static final Duration MIN_STEP = Duration.ofMillis(5);
+    private static final Duration MAX_STEP = Duration.ofMillis(50);
     private static final Duration AFTER_FAILURE = Duration.ofSeconds(1);
     private static final Duration LINGER = Duration.ofSeconds(10);
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
@@ -189,7 +189,7 @@ final class SqlWakeups implements NotificationListener.Subscriber, AutoCloseable
 
     /** How long to wait before the next look at the waiters, which may have changed meanwhile. */
     private static Duration untilNextLook(long pollAt) {
-        long nanos = Math.min(Math.max(pollAt - System.nanoTime(), SHORTEST_STEP.toNanos()), LONGEST_STEP.toNanos());
+        long nanos = Math.min(Math.max(pollAt - System.nanoTime(), MIN_STEP.toNanos()), MAX_STEP.toNanos());
         return Duration.ofNanos(nanos);
     }
 
@@ -207,7 +207,7 @@ final class SqlWakeups implements NotificationListener.Subscriber, AutoCloseable
                 .mapToLong(each -> now - each.waitsSince())
                 .min()
                 .orElse(0);
-        long nanos = Math.min(Math.max(waited / PART_OF_WAIT, SHORTEST_POLL.toNanos()), LONGEST_POLL.toNanos());
+        long nanos = Math.min(Math.max(waited / PART_OF_WAIT, MIN_POLL.toNanos()), MAX_POLL.toNanos());
         return Duration.ofNanos(nanos);
     }
 

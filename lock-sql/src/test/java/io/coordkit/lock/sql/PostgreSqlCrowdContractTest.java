@@ -33,7 +33,7 @@ class PostgreSqlCrowdContractTest extends LockCrowdContract {
         for (int i = 0; i < SHARED_BY_ALL; i++) {
             HikariConfig config = new HikariConfig();
             config.setJdbcUrl(url);
-            config.setMaximumPoolSize(SqlDatabase.MOST_CONNECTIONS);
+            config.setMaximumPoolSize(SqlDatabase.MAX_CONNECTIONS);
             HikariDataSource pool = new HikariDataSource(config);
             connectAll(pool);
             DATABASES.add(SqlDatabase.open(WATCHED.over(pool), Optional.empty(), pool::close));

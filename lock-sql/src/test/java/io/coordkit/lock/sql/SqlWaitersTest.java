@@ -43,7 +43,7 @@ import org.junit.jupiter.api.Test;
 class SqlWaitersTest {
     private static final int CLIENTS = TestSize.of(25, 100);
     /** After this time, polling has reached its longest interval. */
-    private static final Duration LONG_WAIT = SqlWakeups.LONGEST_POLL.multipliedBy(10);
+    private static final Duration LONG_WAIT = SqlWakeups.MAX_POLL.multipliedBy(10);
 
     private static final Duration MEASURED = Duration.ofSeconds(5);
     /** How often the lock is released on PostgreSQL during the measurement. */
@@ -85,7 +85,7 @@ class SqlWaitersTest {
             long polls = pollingCost - reservingCost;
             assertThat(polls)
                     .isPositive()
-                    .isLessThanOrEqualTo((measured.dividedBy(SqlWakeups.LONGEST_POLL) + 1) * CLIENTS);
+                    .isLessThanOrEqualTo((measured.dividedBy(SqlWakeups.MAX_POLL) + 1) * CLIENTS);
             // A reservation takes two statements. All clients that poll at the same moment may renew it.
             assertThat(reservingCost / 2L).isPositive().isLessThan(polls * 3 / 4);
         }

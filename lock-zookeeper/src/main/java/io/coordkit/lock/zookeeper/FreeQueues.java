@@ -25,7 +25,7 @@ import java.util.Map;
  * <p>Thread-safe. {@link #created} and {@link #deleted} must be called in the order in which ZooKeeper has answered.
  */
 final class FreeQueues {
-    private static final int MOST_QUEUES = 4_096;
+    private static final int MAX_QUEUES = 4_096;
     private static final int OFTEN = 2;
 
     private final Map<String, Last> queues = new LinkedHashMap<>(16, 0.75f, true) {
@@ -33,7 +33,7 @@ final class FreeQueues {
 
         @Override
         protected boolean removeEldestEntry(Map.Entry<String, Last> eldest) {
-            return size() > MOST_QUEUES;
+            return size() > MAX_QUEUES;
         }
     };
 

@@ -24,9 +24,9 @@ class ZooKeeperSilenceTest {
     private static final Duration SESSION = Duration.ofMinutes(5);
     private static final LockOptions OPTIONS = LockOptions.DEFAULTS.withTtl(SESSION);
     /** Five times the documented time. */
-    private static final Duration LONGEST_START = Duration.ofSeconds(5 * 10);
+    private static final Duration MAX_START = Duration.ofSeconds(5 * 10);
 
-    private static final Duration LONGEST_CLOSE = Duration.ofSeconds(5 * 5);
+    private static final Duration MAX_CLOSE = Duration.ofSeconds(5 * 5);
 
     @Rule
     void start_givesUp() throws Exception {
@@ -35,7 +35,7 @@ class ZooKeeperSilenceTest {
             long began = System.nanoTime();
             assertThatThrownBy(() -> ZooKeeperLocks.connect(uri, OPTIONS, CoordObserver.NONE))
                     .isInstanceOf(BackendUnreachableException.class);
-            assertThat(since(began)).isLessThan(LONGEST_START);
+            assertThat(since(began)).isLessThan(MAX_START);
         }
     }
 
@@ -47,7 +47,7 @@ class ZooKeeperSilenceTest {
             try {
                 long began = System.nanoTime();
                 idle.close();
-                assertThat(since(began)).isLessThan(LONGEST_CLOSE);
+                assertThat(since(began)).isLessThan(MAX_CLOSE);
             } finally {
                 server.resume();
             }

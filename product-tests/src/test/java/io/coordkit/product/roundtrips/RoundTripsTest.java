@@ -36,8 +36,8 @@ class RoundTripsTest {
             new Row("the same with lazy-begin", 5, 13, UsualCalls::twoPhaseWithLazyBegin),
             new Row("free lock, acquire and release", 2, 2, UsualCalls::freeLock));
 
-    private static final int LEAST_RUNS = 3;
-    private static final int MOST_RUNS = 100;
+    private static final int MIN_RUNS = 3;
+    private static final int MAX_RUNS = 100;
 
     private record Row(String name, int postgreSql, int mariaDb, Call<UsualCalls> call) {}
 
@@ -77,7 +77,7 @@ class RoundTripsTest {
 
     static <T> List<Request> least(int expected, T on, Call<T> call) throws Exception {
         List<Request> least = call.run(on);
-        for (int run = 1; run < LEAST_RUNS || (least.size() > expected && run < MOST_RUNS); run++) {
+        for (int run = 1; run < MIN_RUNS || (least.size() > expected && run < MAX_RUNS); run++) {
             List<Request> next = call.run(on);
             least = next.size() < least.size() ? next : least;
         }

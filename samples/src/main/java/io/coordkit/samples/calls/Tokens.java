@@ -9,8 +9,8 @@ import java.util.List;
  * can be replaced without an interruption. Immutable.
  */
 public final class Tokens {
-    private static final int SHORTEST = 16;
-    private static final int LONGEST = 256;
+    private static final int MIN_LENGTH = 16;
+    private static final int MAX_LENGTH = 256;
 
     private final List<String> tokens;
 
@@ -22,8 +22,8 @@ public final class Tokens {
     public Tokens(List<String> tokens) {
         this.tokens = List.copyOf(tokens);
         for (String token : tokens) {
-            if (!token.matches("[!-~]{" + SHORTEST + "," + LONGEST + "}")) {
-                throw new IllegalArgumentException("a token must have " + SHORTEST + " to " + LONGEST
+            if (!token.matches("[!-~]{" + MIN_LENGTH + "," + MAX_LENGTH + "}")) {
+                throw new IllegalArgumentException("a token must have " + MIN_LENGTH + " to " + MAX_LENGTH
                         + " printable ASCII characters and no spaces, but one with " + token.length()
                         + " characters has not");
             }

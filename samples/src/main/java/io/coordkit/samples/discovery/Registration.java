@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
 public final class Registration implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Registration.class);
     private static final Duration RENEW_EVERY = ServiceStore.LEASE.dividedBy(4);
-    private static final Duration LONGEST_CLOSE = ServiceStore.MAX_WAIT.multipliedBy(2);
+    private static final Duration MAX_CLOSE = ServiceStore.MAX_WAIT.multipliedBy(2);
 
     private final StoreUri uri;
     private final String service;
@@ -89,8 +89,8 @@ public final class Registration implements AutoCloseable {
     public void close() {
         closing.countDown();
         try {
-            if (!deregistered.await(LONGEST_CLOSE.toMillis(), TimeUnit.MILLISECONDS)) {
-                log.warn("{} has not answered for {}, so {} may stay registered", uri, LONGEST_CLOSE, address);
+            if (!deregistered.await(MAX_CLOSE.toMillis(), TimeUnit.MILLISECONDS)) {
+                log.warn("{} has not answered for {}, so {} may stay registered", uri, MAX_CLOSE, address);
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();

@@ -24,7 +24,7 @@ import java.util.TreeMap;
 
 /** Serves the calls that belong to no order. Thread-safe. */
 final class StockRoomService extends StockRoomGrpc.StockRoomImplBase implements StreamingService {
-    private static final int MOST_LOCKS = 100;
+    private static final int MAX_LOCKS = 100;
 
     private final Deliveries deliveries;
     private final OpenBaskets baskets;
@@ -61,7 +61,7 @@ final class StockRoomService extends StockRoomGrpc.StockRoomImplBase implements 
     public void listLocks(ListLocksRequest request, StreamObserver<LockList> answer) {
         Answers.answer("ListLocks", answer, () -> {
             LockList.Builder list = LockList.newBuilder();
-            for (String name : locks.list(Reservations.LOCK_PREFIX, MOST_LOCKS)) {
+            for (String name : locks.list(Reservations.LOCK_PREFIX, MAX_LOCKS)) {
                 Optional<LockStatus> status = locks.inspect(name);
                 list.addLocks(HeldLock.newBuilder()
                         .setName(name)

@@ -24,7 +24,7 @@ record Limit(Algorithm algorithm, int calls, Duration period, int burst, boolean
     /** How long calls can wait by default in a leaky bucket. */
     private static final Duration SHORT_WAIT = Duration.ofSeconds(1);
 
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(10);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(10);
     private static final Map<String, Duration> UNITS = Map.of(
             "ms", Duration.ofMillis(1),
             "s", Duration.ofSeconds(1),
@@ -45,10 +45,10 @@ record Limit(Algorithm algorithm, int calls, Duration period, int burst, boolean
         check("the period in ms", period.toMillis(), 1, Duration.ofDays(1).toMillis());
         check("burst", burst, algorithm == Algorithm.LEAKY_BUCKET ? 0 : 1, MAX_CALLS);
         if (algorithm == Algorithm.LEAKY_BUCKET) {
-            long fitting = LONGEST_WAIT.toMillis() * calls / period.toMillis();
+            long fitting = MAX_WAIT.toMillis() * calls / period.toMillis();
             if (burst > fitting) {
                 throw new IllegalArgumentException("burst must be at most " + fitting + ", so that no call waits for"
-                        + " more than " + LONGEST_WAIT.toSeconds() + " s, was " + burst);
+                        + " more than " + MAX_WAIT.toSeconds() + " s, was " + burst);
             }
         }
     }

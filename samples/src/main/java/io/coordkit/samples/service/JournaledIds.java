@@ -14,7 +14,7 @@ import javax.sql.DataSource;
  * Thread-safe.
  */
 public final class JournaledIds {
-    private static final int MOST_TOGETHER = 100;
+    private static final int MAX_TOGETHER = 100;
     private static final Duration KEPT = Duration.ofSeconds(1);
 
     private final Supplier<IdGenerator> generator;
@@ -48,7 +48,7 @@ public final class JournaledIds {
         try {
             boolean isBusy = nanos.getAsLong() - recordedAt < KEPT.toNanos();
             if (!isBusy || recorded.length - used < count) {
-                record(Math.max(count, isBusy ? Math.min(MOST_TOGETHER, 2 * recorded.length) : 0));
+                record(Math.max(count, isBusy ? Math.min(MAX_TOGETHER, 2 * recorded.length) : 0));
             }
             used += count;
             return Arrays.copyOfRange(recorded, used - count, used);

@@ -11,7 +11,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The messages that a server sends in one call, and the status at its end. Thread-safe. */
 final class Answers<T> implements StreamObserver<T> {
-    private static final long MOST_SECONDS = 60;
+    private static final long MAX_SECONDS = 60;
 
     private final BlockingQueue<Optional<T>> messages = new LinkedBlockingQueue<>();
     private final CompletableFuture<Status> end = new CompletableFuture<>();
@@ -35,7 +35,7 @@ final class Answers<T> implements StreamObserver<T> {
 
     /** Waits for the next message. */
     T next() throws InterruptedException {
-        Optional<T> next = messages.poll(MOST_SECONDS, TimeUnit.SECONDS);
+        Optional<T> next = messages.poll(MAX_SECONDS, TimeUnit.SECONDS);
         if (next == null) {
             throw new TooLate("a message from the server", null);
         }
@@ -44,7 +44,7 @@ final class Answers<T> implements StreamObserver<T> {
 
     /** Waits for the end of the call. Returns its code and description. */
     String end() throws Exception {
-        Status status = end.get(MOST_SECONDS, TimeUnit.SECONDS);
+        Status status = end.get(MAX_SECONDS, TimeUnit.SECONDS);
         return status.getCode() + (status.getDescription() == null ? "" : " " + status.getDescription());
     }
 }

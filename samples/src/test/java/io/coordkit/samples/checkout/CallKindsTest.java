@@ -53,7 +53,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("slow")
 @Tag("extended")
 class CallKindsTest {
-    private static final long MOST_SECONDS = 120;
+    private static final long MAX_SECONDS = 120;
     private static final Set<BranchState> LAST = Set.of(BranchState.CONFIRMED, BranchState.BRANCH_CANCELLED);
 
     private ServicesHere services;
@@ -75,7 +75,7 @@ class CallKindsTest {
     private PlaceOrderReply place(String orderNo, String sku, long quantity) {
         return OrderServiceGrpc.newBlockingStub(order)
                 .withWaitForReady()
-                .withDeadlineAfter(MOST_SECONDS, TimeUnit.SECONDS)
+                .withDeadlineAfter(MAX_SECONDS, TimeUnit.SECONDS)
                 .placeOrder(PlaceOrderRequest.newBuilder()
                         .setOrderNo(orderNo)
                         .setCustomer("ann")
@@ -86,7 +86,7 @@ class CallKindsTest {
     private OrderEventsGrpc.OrderEventsBlockingStub events() {
         return OrderEventsGrpc.newBlockingStub(order)
                 .withWaitForReady()
-                .withDeadlineAfter(MOST_SECONDS, TimeUnit.SECONDS);
+                .withDeadlineAfter(MAX_SECONDS, TimeUnit.SECONDS);
     }
 
     @Test
@@ -162,7 +162,7 @@ class CallKindsTest {
                 Hold hold = locks.mutex("product:SKU-050").acquire(Duration.ofMinutes(1))) {
             List<HeldLock> listed = StockRoomGrpc.newBlockingStub(inventory)
                     .withWaitForReady()
-                    .withDeadlineAfter(MOST_SECONDS, TimeUnit.SECONDS)
+                    .withDeadlineAfter(MAX_SECONDS, TimeUnit.SECONDS)
                     .listLocks(ListLocksRequest.getDefaultInstance())
                     .getLocksList();
 
@@ -175,7 +175,7 @@ class CallKindsTest {
     }
 
     private StockRoomGrpc.StockRoomStub stockRoom() {
-        return StockRoomGrpc.newStub(inventory).withWaitForReady().withDeadlineAfter(MOST_SECONDS, TimeUnit.SECONDS);
+        return StockRoomGrpc.newStub(inventory).withWaitForReady().withDeadlineAfter(MAX_SECONDS, TimeUnit.SECONDS);
     }
 
     private static RestockRequest delivered(String deliveryNo, String sku, long quantity) {
@@ -197,7 +197,7 @@ class CallKindsTest {
         InventoryAudit.Builder all = InventoryAudit.newBuilder();
         InventoryGrpc.newBlockingStub(inventory)
                 .withWaitForReady()
-                .withDeadlineAfter(MOST_SECONDS, TimeUnit.SECONDS)
+                .withDeadlineAfter(MAX_SECONDS, TimeUnit.SECONDS)
                 .audit(InventoryAuditRequest.getDefaultInstance())
                 .forEachRemaining(all::mergeFrom);
         ProductAudit product = all.getProductsList().stream()
@@ -266,7 +266,7 @@ class CallKindsTest {
         // If the audit waited for the customer, the call would miss its deadline.
         OrderServiceGrpc.newBlockingStub(order)
                 .withWaitForReady()
-                .withDeadlineAfter(MOST_SECONDS, TimeUnit.SECONDS)
+                .withDeadlineAfter(MAX_SECONDS, TimeUnit.SECONDS)
                 .audit(OrderAuditRequest.newBuilder()
                         .setDrainMillis(TimeUnit.MINUTES.toMillis(5))
                         .build())

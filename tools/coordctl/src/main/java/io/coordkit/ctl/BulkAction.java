@@ -30,7 +30,7 @@ record BulkAction(CommandContext call, Section section, String action, String re
         long count = 0;
         String after = "";
         do {
-            SectionPage page = section.list(new SectionQuery(all, after, SectionQuery.MOST_ROWS));
+            SectionPage page = section.list(new SectionQuery(all, after, SectionQuery.MAX_ROWS));
             for (SectionRow row : page.rows()) {
                 ActionRequest order = new ActionRequest(action, row.key(), row.seen(), call.operator(), reason);
                 worst = Math.max(worst, call.printer().act(section, order));

@@ -79,7 +79,7 @@ final class TxnRetryCommand implements Subcommand {
         IntStream.Builder results = IntStream.builder();
         String after = "";
         do {
-            SectionPage page = section.list(new SectionQuery(filters, after, SectionQuery.MOST_ROWS));
+            SectionPage page = section.list(new SectionQuery(filters, after, SectionQuery.MAX_ROWS));
             results.add(task.applyAsInt(page.rows()));
             after = page.next();
         } while (!after.isEmpty());

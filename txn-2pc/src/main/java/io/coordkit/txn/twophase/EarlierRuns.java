@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 final class EarlierRuns implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(EarlierRuns.class);
-    private static final Duration LEAST_WAIT = Duration.ofSeconds(1);
+    private static final Duration MIN_WAIT = Duration.ofSeconds(1);
     private static final int THREADS = 8;
     private static final int QUEUE = 10_000;
     private static final int TIMEOUTS_REMEMBERED = 1_000;
@@ -52,7 +52,7 @@ final class EarlierRuns implements AutoCloseable {
     Optional<TxnStatus> find(String gid, Duration left) {
         try {
             return CompletableFuture.supplyAsync(() -> outcomes.apply(gid), threads)
-                    .get(Math.max(left.toNanos(), LEAST_WAIT.toNanos()), TimeUnit.NANOSECONDS);
+                    .get(Math.max(left.toNanos(), MIN_WAIT.toNanos()), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException | RejectedExecutionException e) {

@@ -21,7 +21,7 @@ import java.util.concurrent.ConcurrentHashMap;
  * name's code. Each code is stored with its name once, before its first use. Thread-safe.
  */
 final class ParticipantCodes {
-    private static final int SHORTEST = 2;
+    private static final int MIN_LENGTH = 2;
 
     private final OpenDatabase database;
     private final Map<String, String> codes = new ConcurrentHashMap<>();
@@ -33,7 +33,7 @@ final class ParticipantCodes {
 
     /** Returns the shortest beginning of the name's hash that no other name has taken, in capital letters. */
     String code(String name) {
-        for (int length = SHORTEST; !codes.containsKey(name); length++) {
+        for (int length = MIN_LENGTH; !codes.containsKey(name); length++) {
             String code = letters(name).substring(0, length);
             if (ask(sql -> database.names().keepParticipant(sql, code, name)).equals(name)) {
                 names.put(code, name);

@@ -41,7 +41,7 @@ import org.slf4j.LoggerFactory;
  */
 final class ParticipantPreparation<P> {
     private static final Logger log = LoggerFactory.getLogger(ParticipantPreparation.class);
-    private static final Duration LEAST_TIME = Duration.ofSeconds(5);
+    private static final Duration MIN_TIME = Duration.ofSeconds(5);
 
     private final OpenDatabase database;
     private final XaGuard guard;
@@ -201,7 +201,7 @@ final class ParticipantPreparation<P> {
      */
     private static Duration timeLeft(BranchCall call) {
         Duration left = Duration.between(Instant.now(), call.deadline());
-        return left.compareTo(LEAST_TIME) < 0 ? LEAST_TIME : left;
+        return left.compareTo(MIN_TIME) < 0 ? MIN_TIME : left;
     }
 
     /**

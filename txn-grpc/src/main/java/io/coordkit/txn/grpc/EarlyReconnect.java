@@ -39,7 +39,7 @@ final class EarlyReconnect {
     private static final Logger log = LoggerFactory.getLogger(EarlyReconnect.class);
     private static final long SILENCE_NANOS = Duration.ofSeconds(4).toNanos();
     private static final long FIRST_CONNECT_NANOS = Duration.ofSeconds(40).toNanos();
-    private static final long LONGEST_CONNECT_NANOS = 8 * FIRST_CONNECT_NANOS;
+    private static final long MAX_CONNECT_NANOS = 8 * FIRST_CONNECT_NANOS;
 
     private final Channel channel;
     private final LongSupplier ticker;
@@ -88,7 +88,7 @@ final class EarlyReconnect {
             connecting.compareAndSet(null, new Connecting(now, FIRST_CONNECT_NANOS));
         } else if (now - known.since() >= known.limit()
                 && connecting.compareAndSet(
-                        known, new Connecting(now, Math.min(2 * known.limit(), LONGEST_CONNECT_NANOS)))) {
+                        known, new Connecting(now, Math.min(2 * known.limit(), MAX_CONNECT_NANOS)))) {
             log.debug("There is still no connection to {}, so the channel starts anew", managed.authority());
             managed.enterIdle();
         }

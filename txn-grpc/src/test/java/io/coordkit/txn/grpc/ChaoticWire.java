@@ -17,7 +17,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
  * participants behind it.
  */
 final class ChaoticWire implements BranchEndpoint {
-    private static final int LONGEST_DELAY_MILLIS = 30;
+    private static final int MAX_DELAY_MILLIS = 30;
 
     private final BranchEndpoint endpoint;
     private final Random random;
@@ -49,7 +49,7 @@ final class ChaoticWire implements BranchEndpoint {
         Duration delay;
         synchronized (random) {
             fate = random.nextInt(100);
-            delay = Duration.ofMillis(random.nextInt(LONGEST_DELAY_MILLIS));
+            delay = Duration.ofMillis(random.nextInt(MAX_DELAY_MILLIS));
         }
         if (fate < 8) {
             return lost();

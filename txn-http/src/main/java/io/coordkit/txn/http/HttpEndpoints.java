@@ -50,7 +50,7 @@ import java.time.Duration;
  */
 public final class HttpEndpoints {
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
-    private static final Duration SHORTEST_CALL = Duration.ofMillis(10);
+    private static final Duration MIN_CALL = Duration.ofMillis(10);
 
     private HttpEndpoints() {}
 
@@ -124,7 +124,7 @@ public final class HttpEndpoints {
     }
 
     private static RequestSender sender(URI url, HttpAccess access, HttpClient client, Duration callTimeout) {
-        if (callTimeout.compareTo(SHORTEST_CALL) < 0 || callTimeout.compareTo(HttpProtocol.LONGEST_CALL) > 0) {
+        if (callTimeout.compareTo(MIN_CALL) < 0 || callTimeout.compareTo(HttpProtocol.MAX_CALL) > 0) {
             throw new IllegalArgumentException("callTimeout must be between PT0.01S and PT10M, was " + callTimeout);
         }
         return new RequestSender(

@@ -69,7 +69,7 @@ final class HttpProtocol {
     static final int MAX_DIGITS = 18;
 
     /** The longest time for which a client can wait for an answer. */
-    static final Duration LONGEST_CALL = Duration.ofMinutes(10);
+    static final Duration MAX_CALL = Duration.ofMinutes(10);
 
     private HttpProtocol() {}
 

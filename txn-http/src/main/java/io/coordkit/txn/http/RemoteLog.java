@@ -9,13 +9,13 @@ import java.util.concurrent.CompletionStage;
 /** Asks a transaction log in another process for outcomes. Thread-safe. */
 final class RemoteLog implements InquiryEndpoint {
     /** While a log hangs, a participant asks about hundreds of branches. Each open inquiry takes a thread. */
-    static final int MOST_OPEN = 32;
+    static final int MAX_OPEN = 32;
 
     private final RequestSender sender;
 
     RemoteLog(RequestSender sender) {
         this.sender = sender;
-        sender.limitOpenRequests(MOST_OPEN);
+        sender.limitOpenRequests(MAX_OPEN);
     }
 
     @Override

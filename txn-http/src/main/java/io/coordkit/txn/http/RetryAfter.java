@@ -15,8 +15,8 @@ import java.util.concurrent.ConcurrentHashMap;
  * wait, so an answer to one request never delays the others. Thread-safe.
  */
 final class RetryAfter {
-    private static final Duration LONGEST = Duration.ofMinutes(1);
-    private static final int MOST_REQUESTS = 10_000;
+    private static final Duration MAX_DELAY = Duration.ofMinutes(1);
+    private static final int MAX_REQUESTS = 10_000;
 
     private final DelayedTasks alarms;
     private final Map<List<String>, Long> ends = new ConcurrentHashMap<>();
@@ -26,10 +26,10 @@ final class RetryAfter {
     }
 
     void note(HttpMessage request, int status, HttpMessage answer) {
-        if ((status != 429 && status != 503) || ends.size() >= MOST_REQUESTS) {
+        if ((status != 429 && status != 503) || ends.size() >= MAX_REQUESTS) {
             return;
         }
-        Duration wait = Collections.min(List.of(requested(answer), LONGEST));
+        Duration wait = Collections.min(List.of(requested(answer), MAX_DELAY));
         if (wait.compareTo(Duration.ZERO) > 0) {
             List<String> key = key(request);
             long end = alarms.nanoTime() + wait.toNanos();

@@ -54,7 +54,7 @@ import org.jspecify.annotations.Nullable;
 public final class TxnServer implements AutoCloseable {
     private static final Duration TRANSFER_LIMIT = Duration.ofSeconds(30);
     private static final int BACKLOG = 1024;
-    private static final int LONGEST_DRAIN_SECONDS = 60;
+    private static final int MAX_DRAIN_SECONDS = 60;
 
     private final HttpServer server;
     private final JdkAdapter adapter;
@@ -139,7 +139,7 @@ public final class TxnServer implements AutoCloseable {
         if (!keepsListening && listens.getAndSet(false)) {
             // The JDK stops listening only inside a stop, which blocks until the next one.
             Thread stopping = threads.create("coordkit-http-drain", () -> {
-                server.stop(LONGEST_DRAIN_SECONDS);
+                server.stop(MAX_DRAIN_SECONDS);
                 stopped.join();
             });
             stopping.setDaemon(false);

@@ -40,14 +40,14 @@ public final class TxnServlet extends HttpServlet {
             return;
         }
         AsyncContext later = request.startAsync(request, response);
-        later.setTimeout(HttpProtocol.LONGEST_CALL.toMillis());
+        later.setTimeout(HttpProtocol.MAX_CALL.toMillis());
         // If the container has ended the request, start throws, and the client gets no answer.
         var unused = answer.thenAccept(done -> later.start(() -> finish(done, later)));
     }
 
     private static HttpAnswer await(CompletableFuture<HttpAnswer> answer) {
         try {
-            return answer.get(HttpProtocol.LONGEST_CALL.toMillis(), TimeUnit.MILLISECONDS);
+            return answer.get(HttpProtocol.MAX_CALL.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return HttpAnswer.error(500, "The server was interrupted while it waited for the answer");

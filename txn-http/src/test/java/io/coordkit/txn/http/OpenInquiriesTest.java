@@ -11,12 +11,12 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class OpenInquiriesTest {
-    private static final int INQUIRIES = RemoteLog.MOST_OPEN + 10;
+    private static final int INQUIRIES = RemoteLog.MAX_OPEN + 10;
 
     @Test
     void whileALogHangs_furtherInquiriesWait_andAreSentLater() throws Exception {
         AtomicInteger arrived = new AtomicInteger();
-        CountDownLatch tooMany = new CountDownLatch(RemoteLog.MOST_OPEN + 1);
+        CountDownLatch tooMany = new CountDownLatch(RemoteLog.MAX_OPEN + 1);
         CountDownLatch recovered = new CountDownLatch(1);
         try (RawServer server = new RawServer((request, connection) -> {
                     arrived.incrementAndGet();
@@ -28,7 +28,7 @@ class OpenInquiriesTest {
             var answers = Stream.generate(() -> log.ask(Calls.INQUIRY))
                     .limit(INQUIRIES)
                     .toList();
-            Patiently.await("the first inquiries", Calls.MAX_WAIT, () -> arrived.get() >= RemoteLog.MOST_OPEN);
+            Patiently.await("the first inquiries", Calls.MAX_WAIT, () -> arrived.get() >= RemoteLog.MAX_OPEN);
             assertThat(tooMany.await(1, TimeUnit.SECONDS))
                     .as("more inquiries than the limit")
                     .isFalse();

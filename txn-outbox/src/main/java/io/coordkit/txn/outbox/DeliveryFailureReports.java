@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
 
 /** Reports the failed deliveries to one destination, in the log and as events. Thread-safe. */
 final class DeliveryFailureReports {
-    private static final int MOST_ERROR_CHARACTERS = 300;
+    private static final int MAX_ERROR_CHARACTERS = 300;
     private static final String MORE_TIME = "If the destination needs more time, raise coordkit.outbox.call-timeout";
     private static final Logger log = LoggerFactory.getLogger(DestinationCalls.class);
 
@@ -32,7 +32,7 @@ final class DeliveryFailureReports {
     /** Returns the error that is stored for a failure. */
     static String describe(Throwable failure) {
         String text = LogText.brief(FailureText.of(failure));
-        return text.substring(0, Math.min(text.length(), MOST_ERROR_CHARACTERS));
+        return text.substring(0, Math.min(text.length(), MAX_ERROR_CHARACTERS));
     }
 
     void failed(StoredMessage stored, String error, Throwable cause) {

@@ -11,7 +11,7 @@ import java.util.List;
  * that was exceeded, in the same words in all versions, and any process continues from there.
  */
 record DeliveryTimeouts(Duration first) {
-    private static final int MOST_TIMES = 8;
+    private static final int MAX_TIMES = 8;
     private static final String TIMEOUT = "No answer within ";
 
     static String error(Duration exceeded) {
@@ -19,7 +19,7 @@ record DeliveryTimeouts(Duration first) {
     }
 
     Duration longest() {
-        return first.multipliedBy(MOST_TIMES);
+        return first.multipliedBy(MAX_TIMES);
     }
 
     /** Returns the limit of the attempt that follows this error. */

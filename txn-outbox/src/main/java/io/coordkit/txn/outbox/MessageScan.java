@@ -21,15 +21,15 @@ import org.jspecify.annotations.Nullable;
  * turn. Used only by the sender's thread, except for {@link #isBehindBlockedKeys}.
  */
 final class MessageScan {
-    private static final int SMALLEST_PAGE = 8;
-    private static final int LARGEST_PAGE = 256;
+    private static final int MIN_PAGE_SIZE = 8;
+    private static final int MAX_PAGE_SIZE = 256;
 
     /** Younger messages are left to another pass. Otherwise, a pass through ascending keys might never end. */
     private static final long NEWEST_MILLIS = 1_000;
 
     private static final long WHILE_DOWN = Duration.ofMillis(100).toNanos();
-    private static final long LONGEST_WASTE = Duration.ofMillis(20).toNanos();
-    private static final long LONGEST_REST = Duration.ofSeconds(1).toNanos();
+    private static final long MAX_WASTE = Duration.ofMillis(20).toNanos();
+    private static final long MAX_REST = Duration.ofSeconds(1).toNanos();
     private static final int REST_FACTOR = 4;
 
     private final AttemptKind kind;
@@ -53,7 +53,7 @@ final class MessageScan {
     private @Nullable NavigableSet<MessageKey> chosen;
 
     private long newest;
-    private int size = LARGEST_PAGE;
+    private int size = MAX_PAGE_SIZE;
 
     /** The number of keys that the last page could not claim, if this pass reads all keys. */
     private int passed;
@@ -166,7 +166,7 @@ final class MessageScan {
             return List.of();
         }
         // Few sizes keep the number of prepared statements small.
-        int limit = Integer.highestOneBit(Math.max(SMALLEST_PAGE, Math.min(size, 2 * room + 4 * passed)));
+        int limit = Integer.highestOneBit(Math.max(MIN_PAGE_SIZE, Math.min(size, 2 * room + 4 * passed)));
         ScanPages.Page read = pages.read(from, limit, room, newest);
         List<StoredMessage> page = read.messages();
         boolean isFull = page.size() == limit;
@@ -207,7 +207,7 @@ final class MessageScan {
         passed = chosen == null ? visited - due.size() - read.batches().size() : 0;
         if (isFull) {
             // Blocked keys with long backlogs are passed with small pages, and those with short ones with large pages.
-            size = Math.min(LARGEST_PAGE, Math.max(limit / 2, 2 * taken + 4 * passed));
+            size = Math.min(MAX_PAGE_SIZE, Math.max(limit / 2, 2 * taken + 4 * passed));
         }
         if (isFull && taken == 0 && chosen == null) {
             waste(began);
@@ -218,15 +218,15 @@ final class MessageScan {
             from = null;
         }
         passedInAll += passed;
-        isBehindBlockedKeys = passedInAll > LARGEST_PAGE || (isBehindBlockedKeys && from != null);
+        isBehindBlockedKeys = passedInAll > MAX_PAGE_SIZE || (isBehindBlockedKeys && from != null);
         return batches;
     }
 
     private void waste(long began) {
         long now = System.nanoTime();
         wasted += now - began;
-        if (wasted >= LONGEST_WASTE) {
-            restUntil = now + Math.min(LONGEST_REST, REST_FACTOR * wasted);
+        if (wasted >= MAX_WASTE) {
+            restUntil = now + Math.min(MAX_REST, REST_FACTOR * wasted);
             wasted = 0;
         }
     }

@@ -44,10 +44,10 @@ final class MessageSender {
     private static final int FEW = 64;
 
     /** If first attempts have no room for so long, the other scans stop relying on the sweep. */
-    private static final long LONGEST_PAUSE = Duration.ofSeconds(5).toNanos();
+    private static final long MAX_PAUSE = Duration.ofSeconds(5).toNanos();
 
     /** Further keys are left to the sweep, which limits the memory. */
-    static final int MOST_WOKEN = 4096;
+    static final int MAX_WOKEN = 4096;
 
     private static final Backoff AFTER_FAILURE = Backoff.forFailures(Duration.ofMillis(50), Duration.ofSeconds(2));
     private static final Logger log = LoggerFactory.getLogger(MessageSender.class);
@@ -128,7 +128,7 @@ final class MessageSender {
 
     /** Scans this key. */
     void wake(MessageKey key) {
-        if (woken.size() >= MOST_WOKEN) {
+        if (woken.size() >= MAX_WOKEN) {
             sweepFrom(key);
         } else if (woken.add(key)) {
             signal.release();
@@ -256,7 +256,7 @@ final class MessageSender {
 
     private void beginScans(long now) {
         if (!sweep.hasRoom()) {
-            if (now - lastRoom >= LONGEST_PAUSE) {
+            if (now - lastRoom >= MAX_PAUSE) {
                 lastRoom = now;
                 repeats.request(MessageKey.FIRST);
                 repeats.request(MessageKey.LAST);

@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
  * thread.
  */
 final class OpenBatches {
-    private static final int MOST_MESSAGES = 2048;
+    private static final int MAX_MESSAGES = 2048;
     private static final long FAST = Duration.ofMillis(250).toNanos();
 
     /** A batch has only one message in flight. Small batches leave room for many keys. */
@@ -64,8 +64,8 @@ final class OpenBatches {
         this.claims = parts.claims();
         this.calls = calls;
         this.threads = calls.concurrency.usual();
-        this.leastWindow = calls.freesThreads() ? MOST_MESSAGES : threads;
-        this.window = Math.min(MOST_MESSAGES, 2 * leastWindow);
+        this.leastWindow = calls.freesThreads() ? MAX_MESSAGES : threads;
+        this.window = Math.min(MAX_MESSAGES, 2 * leastWindow);
     }
 
     /** The number of messages that the sender may claim now for such attempts. */
@@ -81,11 +81,11 @@ final class OpenBatches {
         }
         // Stuck calls count too, and batches that were given back but are still in the queue for a thread.
         int ended = Math.max(0, calls.unfinished(kind) - load(kind).batches);
-        int room = window - load(kind).messages - ended + Math.min(load(kind).overdue, MOST_MESSAGES);
+        int room = window - load(kind).messages - ended + Math.min(load(kind).overdue, MAX_MESSAGES);
         if (hasSlowCall && calls.concurrency.most() > threads) {
             room = Math.max(room, threads - calls.waiting(kind)); // the pool grows only while batches wait
         }
-        return Math.min(room, isDown() ? OUTAGE : MOST_MESSAGES);
+        return Math.min(room, isDown() ? OUTAGE : MAX_MESSAGES);
     }
 
     private Load load(AttemptKind kind) {
@@ -229,7 +229,7 @@ final class OpenBatches {
             stuck.put(batch.key(), batch);
         }
         int change = System.nanoTime() - batch.claimed < FAST ? size : -size;
-        window = Math.max(leastWindow, Math.min(MOST_MESSAGES, window + change));
+        window = Math.max(leastWindow, Math.min(MAX_MESSAGES, window + change));
         if (!batch.delivered().isEmpty()) {
             failuresInARow = 0;
             lastSuccess = System.nanoTime();

@@ -228,7 +228,7 @@ abstract class OutboxSql {
     }
 
     private static final class H2 extends OutboxSql {
-        private static final int MOST_ROUNDS = 10;
+        private static final int MAX_ROUNDS = 10;
 
         H2(OutboxTables tables) {
             super(tables, "body");
@@ -237,7 +237,7 @@ abstract class OutboxSql {
         @Override
         void lockAndInsert(Statements sql, long lock, Insert insert, List<@Nullable Object> row, Hint hint)
                 throws SQLException {
-            for (int round = 0; round < MOST_ROUNDS; round++) {
+            for (int round = 0; round < MAX_ROUNDS; round++) {
                 if (sql.update("UPDATE " + keys + " SET used_ms = " + now + " WHERE key_hash = ?", lock) == 1
                         || create(sql, lock)) {
                     hint.update(sql, insert.statement(), row);

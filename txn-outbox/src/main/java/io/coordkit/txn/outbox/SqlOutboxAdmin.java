@@ -29,8 +29,8 @@ import org.slf4j.LoggerFactory;
 
 /** The operators' view of the tables. It has no state of its own, and needs no sender. Thread-safe. */
 final class SqlOutboxAdmin implements OutboxAdmin, AttentionCause.Source, StoredValues {
-    private static final int MOST_ROWS = 1_000;
-    private static final int MOST_CHARACTERS = 300;
+    private static final int MAX_ROWS = 1_000;
+    private static final int MAX_CHARACTERS = 300;
     private static final String COMMON = "seq, id, destination, message_key, created_ms, failures, last_error";
     private static final Pattern KEY_AND_NUMBER = Pattern.compile("((?:[0-9a-f]{2}){1,255})\\.([0-9]{1,18})");
     private static final Pattern TIME_AND_NUMBER = Pattern.compile("([0-9]{1,18})\\.([0-9]{1,18})");
@@ -252,16 +252,16 @@ final class SqlOutboxAdmin implements OutboxAdmin, AttentionCause.Source, Stored
     }
 
     private static String limit(int limit) {
-        if (limit < 1 || limit > MOST_ROWS) {
-            throw new IllegalArgumentException("limit must be 1 to " + MOST_ROWS + ", was " + limit);
+        if (limit < 1 || limit > MAX_ROWS) {
+            throw new IllegalArgumentException("limit must be 1 to " + MAX_ROWS + ", was " + limit);
         }
         return " LIMIT " + limit;
     }
 
     private static byte[] note(String field, String text) {
-        if (text.isBlank() || text.length() > MOST_CHARACTERS) {
+        if (text.isBlank() || text.length() > MAX_CHARACTERS) {
             throw new IllegalArgumentException(
-                    field + " must be 1 to " + MOST_CHARACTERS + " characters and not blank, had " + text.length());
+                    field + " must be 1 to " + MAX_CHARACTERS + " characters and not blank, had " + text.length());
         }
         return text.getBytes(UTF_8);
     }

@@ -139,7 +139,7 @@ class SqlOutboxTest {
     @Tag("soak")
     void moreKeysInOneCommitThanASenderRemembers_needNoPoll() throws Exception {
         AtomicInteger delivered = new AtomicInteger();
-        int keys = 2 * MessageSender.MOST_WOKEN + 100;
+        int keys = 2 * MessageSender.MAX_WOKEN + 100;
         try (Outbox outbox = SqlOutbox.builder(Database.H2.shared())
                 .pollInterval(Duration.ofDays(1))
                 .open()) {

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Headers in new tables, and in those that a release has created. */
 @Tag("extended")
 class StoredHeadersTest extends Deliveries {
-    private static final Map<String, String> LARGEST = Map.of("&", "\0\n".repeat(1_023) + "=");
+    private static final Map<String, String> MAX_HEADERS = Map.of("&", "\0\n".repeat(1_023) + "=");
     private static final List<String> TABLES = List.of("coordkit_outbox", "coordkit_outbox_skipped");
 
     private final List<Map<String, String>> received = new CopyOnWriteArrayList<>();
@@ -43,7 +43,7 @@ class StoredHeadersTest extends Deliveries {
         HikariDataSource pool = withReleasedTables(database);
         Outbox outbox = open(quick(pool));
         String skipped = outbox.inTransaction(connection -> {
-            outbox.withHeaders(LARGEST).send(connection, "mail", "k", new byte[5_000]);
+            outbox.withHeaders(MAX_HEADERS).send(connection, "mail", "k", new byte[5_000]);
             outbox.send("mail", "k", new byte[0]);
             return outbox.withHeaders(Map.of("a", "b c")).send("mail", null, Codec.text(), "");
         });
@@ -56,7 +56,7 @@ class StoredHeadersTest extends Deliveries {
         });
 
         await("the messages", () -> received.size() == 3);
-        assertThat(received).containsExactly(Map.of(), LARGEST, Map.of());
+        assertThat(received).containsExactly(Map.of(), MAX_HEADERS, Map.of());
         assertThat(Database.run(pool, "SELECT COUNT(*) FROM coordkit_outbox_skipped WHERE headers = 'a=b+c'"))
                 .isOne();
     }
@@ -73,7 +73,7 @@ class StoredHeadersTest extends Deliveries {
             statement.execute("SELECT * FROM coordkit_outbox"); // the table cannot be altered meanwhile
             early = open(quick(pool));
         }
-        assertThatThrownBy(() -> early.withHeaders(LARGEST))
+        assertThatThrownBy(() -> early.withHeaders(MAX_HEADERS))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("R__coordkit_txn_outbox_003.sql");
         assertThat(early.admin().skip(send(early, "mail", "k"), 0, "ann", "wrong"))
@@ -88,10 +88,10 @@ class StoredHeadersTest extends Deliveries {
             open(quick(pool)).deliverTo("mail", message -> received.add(message.headers()));
         }
         Outbox late = open(quick(pool));
-        late.inTransaction(connection -> late.withHeaders(LARGEST).send("mail", "k", new byte[0]));
+        late.inTransaction(connection -> late.withHeaders(MAX_HEADERS).send("mail", "k", new byte[0]));
 
         await("the new message", () -> received.size() == 2);
-        assertThat(received).containsExactly(Map.of(), LARGEST);
+        assertThat(received).containsExactly(Map.of(), MAX_HEADERS);
     }
 
     @Test
@@ -101,7 +101,7 @@ class StoredHeadersTest extends Deliveries {
         List<Outbox.Work<String>> mistakes = List.of(
                 connection -> outbox.send(connection, "mail", "k", null),
                 connection -> outbox.send(connection, "mail", "k", Codec.bytes(), null),
-                connection -> outbox.withHeaders(LARGEST).send("mail", "k", Codec.text(), null));
+                connection -> outbox.withHeaders(MAX_HEADERS).send("mail", "k", Codec.text(), null));
         mistakes.forEach(mistake -> assertThatThrownBy(() -> outbox.inTransaction(mistake))
                 .hasMessageContainingAll("message must not be null", "tombstone"));
 

@@ -16,7 +16,7 @@ import java.util.Optional;
  * session, and its failure would end the caller's transaction. Immutable.
  */
 record JoinedCancel(SagaEngine engine, RunHandle saga, String reason) {
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(5);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(5);
     private static final Backoff WHILE_LOCKED = Backoff.forContention(Duration.ofMillis(2), Duration.ofMillis(100));
 
     /** Returns whether this call has cancelled the saga. */
@@ -58,7 +58,7 @@ record JoinedCancel(SagaEngine engine, RunHandle saga, String reason) {
             if (locked.isPresent() || !row.isCancellable()) {
                 return row;
             }
-            if (System.nanoTime() - began > LONGEST_WAIT.toNanos()
+            if (System.nanoTime() - began > MAX_WAIT.toNanos()
                     || Thread.currentThread().isInterrupted()) {
                 throw new SQLTimeoutException("Saga '" + saga.id() + "' was not cancelled, because another transaction"
                         + " keeps its row locked. A local step may be running, or another caller may be cancelling the"

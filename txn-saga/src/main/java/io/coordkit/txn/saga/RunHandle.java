@@ -31,8 +31,8 @@ record RunHandle(
     /** Only the database shows what other processes do. */
     private static final Backoff POLLS = Backoff.forFailures(Duration.ofMillis(10), Duration.ofMillis(500));
 
-    private static final Duration LONGEST_WAIT = Duration.ofDays(36_500);
-    private static final Duration LONGEST_ARRIVAL = Duration.ofSeconds(30);
+    private static final Duration MAX_WAIT = Duration.ofDays(36_500);
+    private static final Duration MAX_ARRIVAL = Duration.ofSeconds(30);
 
     @Override
     public SagaRow status() {
@@ -67,7 +67,7 @@ record RunHandle(
         if (maxWait.isNegative()) {
             throw new IllegalArgumentException("maxWait must not be negative, was " + maxWait);
         }
-        long end = System.nanoTime() + (maxWait.compareTo(LONGEST_WAIT) < 0 ? maxWait : LONGEST_WAIT).toNanos();
+        long end = System.nanoTime() + (maxWait.compareTo(MAX_WAIT) < 0 ? maxWait : MAX_WAIT).toNanos();
         Semaphore stopped = new Semaphore(0);
         engine.reports.addWaiter(run, stopped);
         BudgetPermit.awaitsSaga(true);
@@ -127,7 +127,7 @@ record RunHandle(
 
     @Override
     public void endWait(String step) throws InterruptedException {
-        long end = System.nanoTime() + LONGEST_ARRIVAL.toNanos();
+        long end = System.nanoTime() + MAX_ARRIVAL.toNanos();
         for (int polls = 1; ; polls++) {
             SagaRow seen = read();
             int index = seen.start.steps().indexOf(step);

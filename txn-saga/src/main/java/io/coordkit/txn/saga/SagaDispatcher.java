@@ -33,7 +33,7 @@ final class SagaDispatcher {
     private static final Duration FIRST_LOOK_FOR_SIGNAL = Duration.ofMillis(2);
 
     /** Many requests in a row share one scan. */
-    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(5);
+    private static final Duration MIN_PAUSE = Duration.ofMillis(5);
 
     /** Sagas whose waits end within this time share one scan. */
     private static final long SHARED_MS = 25;
@@ -145,7 +145,7 @@ final class SagaDispatcher {
             wake();
         }
         if (left > 0) {
-            loop.pause(SHORTEST_PAUSE);
+            loop.pause(MIN_PAUSE);
             loop.wakeIn(Duration.ofNanos(left));
             return;
         }
@@ -167,7 +167,7 @@ final class SagaDispatcher {
             }
             handOver(saga, false);
         }
-        loop.pause(SHORTEST_PAUSE);
+        loop.pause(MIN_PAUSE);
         long sinceHint = now - lastHint;
         if (sinceHint < interval.toNanos()) {
             scanIn(Duration.ofNanos(Math.max(sinceHint, FIRST_LOOK.toNanos())));

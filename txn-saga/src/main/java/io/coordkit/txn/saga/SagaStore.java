@@ -39,7 +39,7 @@ record SagaStore(
     static final String DATABASE = "The database of the sagas";
 
     private static final SqlRetryPolicy AFTER_CONTENTION = SqlRetryPolicy.afterContention(Duration.ofSeconds(5));
-    private static final Duration LONGEST_CHANGE = Duration.ofSeconds(30);
+    private static final Duration MAX_CHANGE = Duration.ofSeconds(30);
     private static final Backoff WHILE_LOCKED = Backoff.forContention(Duration.ofMillis(2), Duration.ofMillis(200));
 
     /** @param creates false if missing tables are an error */
@@ -156,7 +156,7 @@ record SagaStore(
             if (change.isEmpty() || call(sql -> sagas.isFree(sql, id) && write(sql, change.get()))) {
                 return change;
             }
-            if (System.nanoTime() - began > LONGEST_CHANGE.toNanos()
+            if (System.nanoTime() - began > MAX_CHANGE.toNanos()
                     || Thread.currentThread().isInterrupted()) {
                 throw new BackendUnreachableException(
                         "Saga '" + id + "' was not changed, because an open transaction keeps its row locked. A local"

@@ -48,9 +48,9 @@ final class ReservationSweeper {
     private static final Logger logger = LoggerFactory.getLogger(ReservationSweeper.class);
     private static final int BATCH = 100;
     private static final Duration PURGE_PAUSE = Duration.ofSeconds(10);
-    private static final Duration SHORTEST_PAUSE = Duration.ofMillis(20);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
-    private static final Duration LONGEST_INQUIRY_PAUSE = Duration.ofSeconds(10);
+    private static final Duration MIN_PAUSE = Duration.ofMillis(20);
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
+    private static final Duration MAX_INQUIRY_PAUSE = Duration.ofSeconds(10);
     private static final int PAUSES_PER_TTL = 4;
     private static final int FAILURES_BEFORE_WARNING = 3;
     private static final SqlRetryPolicy AFTER_CONTENTION = SqlRetryPolicy.afterContention(Duration.ofSeconds(1));
@@ -97,9 +97,9 @@ final class ReservationSweeper {
                 () -> database.call(AFTER_CONTENTION, sql -> table.purge(sql, retention, Purge.BATCH)));
 
         this.end = end;
-        this.pause = clamp(ttl.dividedBy(PAUSES_PER_TTL), SHORTEST_PAUSE, LONGEST_PAUSE);
+        this.pause = clamp(ttl.dividedBy(PAUSES_PER_TTL), MIN_PAUSE, MAX_PAUSE);
         // Short enough that reservations of a dead coordinator do not stay much longer than its lease.
-        this.backoff = Backoff.forFailures(pause, clamp(ttl, LONGEST_PAUSE, LONGEST_INQUIRY_PAUSE));
+        this.backoff = Backoff.forFailures(pause, clamp(ttl, MAX_PAUSE, MAX_INQUIRY_PAUSE));
         this.sweeps = new BackgroundLoop(
                 threads, "coordkit-participant-sweep", "Reservations could not be checked", pause, this::sweep);
         this.purges = new BackgroundLoop(

@@ -36,9 +36,9 @@ public final class AcknowledgedCalls {
     public static final Duration REPLICA_TIMEOUT = Duration.ofMillis(500);
 
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(2);
-    private static final int MOST_PER_BATCH = 1_000;
+    private static final int MAX_PER_BATCH = 1_000;
     /** Enough for a lost connection, a redirect and an unknown script in a row. */
-    private static final int MOST_RETRIES = 3;
+    private static final int MAX_RETRIES = 3;
 
     private static final Pattern REDIRECT = Pattern.compile("(MOVED|ASK) (?:\\d+ )?(\\S+:\\d+)");
 
@@ -128,7 +128,7 @@ public final class AcknowledgedCalls {
         }
 
         boolean mayRetry() {
-            return retries++ < MOST_RETRIES;
+            return retries++ < MAX_RETRIES;
         }
     }
 
@@ -157,7 +157,7 @@ public final class AcknowledgedCalls {
         private void sendBatch() {
             List<Call> batch = new ArrayList<>();
             synchronized (this) {
-                while (batch.size() < MOST_PER_BATCH && !waiting.isEmpty()) {
+                while (batch.size() < MAX_PER_BATCH && !waiting.isEmpty()) {
                     batch.add(waiting.remove());
                 }
                 busy = !batch.isEmpty();

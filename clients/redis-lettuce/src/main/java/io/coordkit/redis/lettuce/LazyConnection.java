@@ -25,7 +25,7 @@ final class LazyConnection<C extends StatefulConnection<String, String>> {
     /** The pause after a failed attempt, so that many calls do not cause as many attempts. */
     private static final Duration AFTER_FAILURE = Duration.ofMillis(100);
 
-    private static final int MOST_TRIES_FOR_REASON = 3;
+    private static final int MAX_TRIES_FOR_REASON = 3;
 
     private final Supplier<C> connect;
     private final Threads threads = Threads.ofOpener();
@@ -89,7 +89,7 @@ final class LazyConnection<C extends StatefulConnection<String, String>> {
             try {
                 return connect.get();
             } catch (RedisConnectionException e) {
-                if (tries == MOST_TRIES_FOR_REASON || !LettuceFailure.mayHideRefusedLogin(e)) {
+                if (tries == MAX_TRIES_FOR_REASON || !LettuceFailure.mayHideRefusedLogin(e)) {
                     throw e;
                 }
             }

@@ -39,10 +39,10 @@ final class LettuceOpener {
     private static final Duration BETWEEN_REFRESHES = Duration.ofSeconds(30);
     private static final Duration FIRST_CHECK = Duration.ofSeconds(1);
     private static final Duration CLOSE_LIMIT = Duration.ofSeconds(2);
-    private static final Duration LONGEST_RECONNECT_DELAY = Duration.ofSeconds(1);
-    private static final int MOST_CALLS_PER_WRITE = 64;
+    private static final Duration MAX_RECONNECT_DELAY = Duration.ofSeconds(1);
+    private static final int MAX_CALLS_PER_WRITE = 64;
     /** Lettuce keeps calls in memory while it is disconnected, by default without a limit. */
-    private static final int MOST_PENDING_CALLS = 50_000;
+    private static final int MAX_PENDING_CALLS = 50_000;
 
     private LettuceOpener() {}
 
@@ -50,7 +50,7 @@ final class LettuceOpener {
     private static final class SharedWrites implements NettyCustomizer {
         @Override
         public void afterChannelInitialized(Channel channel) {
-            channel.pipeline().addFirst(new FlushConsolidationHandler(MOST_CALLS_PER_WRITE, true));
+            channel.pipeline().addFirst(new FlushConsolidationHandler(MAX_CALLS_PER_WRITE, true));
         }
     }
 
@@ -84,7 +84,7 @@ final class LettuceOpener {
         return ClientResources.builder()
                 .ioThreadPoolSize(limits.threads())
                 .computationThreadPoolSize(limits.threads())
-                .reconnectDelay(Delay.exponential(Duration.ZERO, LONGEST_RECONNECT_DELAY, 2, TimeUnit.MILLISECONDS))
+                .reconnectDelay(Delay.exponential(Duration.ZERO, MAX_RECONNECT_DELAY, 2, TimeUnit.MILLISECONDS))
                 .nettyCustomizer(new SharedWrites())
                 .build();
     }
@@ -183,7 +183,7 @@ final class LettuceOpener {
                 .connectTimeout(options.limits().connectTimeout())
                 .build());
         builder.sslOptions(ssl(options.tls()));
-        builder.requestQueueSize(MOST_PENDING_CALLS);
+        builder.requestQueueSize(MAX_PENDING_CALLS);
         return builder;
     }
 

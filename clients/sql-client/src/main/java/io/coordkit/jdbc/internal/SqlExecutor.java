@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  */
 public final class SqlExecutor {
     /** Shorter than the usual limits of pools that look for leaks. */
-    private static final Duration LONGEST_HOLD = Duration.ofSeconds(25);
+    private static final Duration MAX_HOLD = Duration.ofSeconds(25);
 
     private static final StatementTimeouts FIRST_ATTEMPT = StatementTimeouts.atMost(Duration.ofSeconds(5));
     private static final Logger log = LoggerFactory.getLogger(SqlExecutor.class);
@@ -228,8 +228,8 @@ public final class SqlExecutor {
                 .knownPool()
                 .flatMap(KnownPool::leakThreshold)
                 .map(threshold -> threshold.dividedBy(2))
-                .filter(half -> half.compareTo(LONGEST_HOLD) < 0)
-                .orElse(LONGEST_HOLD);
+                .filter(half -> half.compareTo(MAX_HOLD) < 0)
+                .orElse(MAX_HOLD);
     }
 
     /** Whether the application's pool is known to have no free connection. */

@@ -38,7 +38,7 @@ final class ZooKeeperTls {
      * The greatest size of one answer, in bytes. With ZooKeeper's default of 1 MiB, a longer list of locks would end
      * the session, and all locks of the client would be lost.
      */
-    private static final String LONGEST_ANSWER = Integer.toString(256 * 1024 * 1024);
+    private static final String MAX_ANSWER_BYTES = Integer.toString(256 * 1024 * 1024);
 
     private ZooKeeperTls() {}
 
@@ -52,7 +52,7 @@ final class ZooKeeperTls {
         Optional<String> password =
                 StoreSetting.KEYSTORE_PASSWORD.after(keyStart).find(settings);
         ZKClientConfig config = new ZKClientConfig();
-        config.setProperty(ZKConfig.JUTE_MAXBUFFER, LONGEST_ANSWER);
+        config.setProperty(ZKConfig.JUTE_MAXBUFFER, MAX_ANSWER_BYTES);
         if (!address.tls()) {
             TlsKeys.refuse(settings, keyStart, address.toString(), "make the URI begin with zks instead of zk");
             return config;

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 final class ExitHook {
 
     private static final Logger log = LoggerFactory.getLogger(LockClient.class);
-    private static final Duration LONGEST_WAIT = Duration.ofSeconds(3);
+    private static final Duration MAX_WAIT = Duration.ofSeconds(3);
 
     private final Thread thread;
     private volatile boolean begun;
@@ -59,12 +59,12 @@ final class ExitHook {
     /** Waits a few seconds for releases, and warns if they have not ended by then. */
     static void await(CompletableFuture<?> releases) {
         try {
-            var unused = Uninterruptibly.get(releases, LONGEST_WAIT);
+            var unused = Uninterruptibly.get(releases, MAX_WAIT);
         } catch (ExecutionException | TimeoutException e) {
             log.warn(
                     "The process exits, but the lock store did not acknowledge every release within {}. These locks"
                             + " stay taken until their TTL or lease is over",
-                    LogText.duration(LONGEST_WAIT));
+                    LogText.duration(MAX_WAIT));
         }
     }
 }

@@ -40,7 +40,7 @@ public final class LockEngine {
      * The time that is always left for closing the backend, even if the releases have taken the whole
      * {@link #CLOSE_WAIT}.
      */
-    private static final Duration LEAST_CLOSE_WAIT = Duration.ofMillis(500);
+    private static final Duration MIN_CLOSE_WAIT = Duration.ofMillis(500);
 
     final LockBackend backend;
     final LockOptions options;
@@ -186,7 +186,7 @@ public final class LockEngine {
             Duration left = wait.minusNanos(System.nanoTime() - closingSince);
             String name = backend.name();
             if (!BoundedClose.run(
-                    threads, name, left.compareTo(LEAST_CLOSE_WAIT) < 0 ? LEAST_CLOSE_WAIT : left, backend::close)) {
+                    threads, name, left.compareTo(MIN_CLOSE_WAIT) < 0 ? MIN_CLOSE_WAIT : left, backend::close)) {
                 log.warn(
                         "Lock client was closed, but {} does not answer. Its connection is closed in the background",
                         name);

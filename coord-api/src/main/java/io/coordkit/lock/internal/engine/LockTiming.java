@@ -13,9 +13,9 @@ import java.time.Duration;
  */
 final class LockTiming {
     private static final Duration FIRST_RETRY = Duration.ofMillis(100);
-    private static final Duration LONGEST_RETRY = Duration.ofSeconds(2);
+    private static final Duration MAX_RETRY = Duration.ofSeconds(2);
     private static final long DRIFT_SHARE = 100;
-    private static final long LEAST_DRIFT = Duration.ofMillis(2).toNanos();
+    private static final long MIN_DRIFT = Duration.ofMillis(2).toNanos();
 
     private final Scheduler scheduler;
     private final Duration ttl;
@@ -25,7 +25,7 @@ final class LockTiming {
         this.scheduler = scheduler;
         this.ttl = ttl;
         Duration sixth = ttl.dividedBy(6);
-        this.retries = Backoff.forFailures(FIRST_RETRY, sixth.compareTo(LONGEST_RETRY) < 0 ? sixth : LONGEST_RETRY);
+        this.retries = Backoff.forFailures(FIRST_RETRY, sixth.compareTo(MAX_RETRY) < 0 ? sixth : MAX_RETRY);
     }
 
     Duration ttl() {
@@ -71,6 +71,6 @@ final class LockTiming {
     }
 
     private static long drift(long nanos) {
-        return nanos / DRIFT_SHARE + LEAST_DRIFT;
+        return nanos / DRIFT_SHARE + MIN_DRIFT;
     }
 }

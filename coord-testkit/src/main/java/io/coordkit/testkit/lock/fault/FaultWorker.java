@@ -29,7 +29,7 @@ final class FaultWorker {
     private static final Duration BETWEEN_WRITES = Duration.ofMillis(TestSize.of(8, 2));
     private static final Duration AFTER_FAILURE = Duration.ofMillis(100);
     private static final Duration THREADS_END = Duration.ofSeconds(30);
-    private static final int MOST_WRITES = 8;
+    private static final int MAX_WRITES = 8;
 
     /** The line that the process prints after each task. */
     static final String DONE = "done";
@@ -138,7 +138,7 @@ final class FaultWorker {
     }
 
     private void write(Subject.Held held, long token, boolean checked) throws IOException, InterruptedException {
-        for (int left = random.nextInt(MOST_WRITES) + 1; left > 0 || resource.order() != Order.GO; left--) {
+        for (int left = random.nextInt(MAX_WRITES) + 1; left > 0 || resource.order() != Order.GO; left--) {
             boolean checks = resource.order() == Order.WATCH || (checked && resource.order() == Order.GO);
             if (checks && !held.isHeld()) {
                 resource.tell(Kind.LOST, token, true);

@@ -36,7 +36,7 @@ final class FaultyRoute {
     private static final double SAME_FAULT = 0.85;
     private static final double REPEAT_AFTER_FAULT = 0.6;
     private static final double LONG_DELAY = 0.15;
-    private static final int MOST_OVERTAKERS = 4;
+    private static final int MAX_OVERTAKERS = 4;
 
     private final LateMessagesRun run;
     private final String name;
@@ -132,7 +132,7 @@ final class FaultyRoute {
                     return send.get();
                 })
                 .handle((answer, failure) -> true);
-        Late late = new Late(request, new AtomicInteger(1 + random.nextInt(MOST_OVERTAKERS)), due, arrived);
+        Late late = new Late(request, new AtomicInteger(1 + random.nextInt(MAX_OVERTAKERS)), due, arrived);
         underWay.add(late);
         var unused = arrived.thenRun(() -> underWay.remove(late));
     }

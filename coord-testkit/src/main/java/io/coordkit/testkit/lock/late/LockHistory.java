@@ -15,8 +15,8 @@ import org.jspecify.annotations.Nullable;
  */
 final class LockHistory {
     private static final int EVENTS_BEFORE_HOLD = 25;
-    private static final int MOST_EVENTS = 120;
-    private static final int LONGEST_MESSAGE = 160;
+    private static final int MAX_EVENTS = 120;
+    private static final int MAX_MESSAGE_LENGTH = 160;
 
     /** Stores round times, and their clocks may run slightly faster. */
     private static final Duration CLOCK_ERROR = Duration.ofMillis(20);
@@ -129,7 +129,7 @@ final class LockHistory {
         if (violation == null) {
             violation = events.stream()
                     .skip(Math.max(0, latestEvent - EVENTS_BEFORE_HOLD))
-                    .limit(MOST_EVENTS)
+                    .limit(MAX_EVENTS)
                     .map(this::describe)
                     .collect(Collectors.joining("\n", "Lock '" + name + "': " + what + "\n", ""));
         }
@@ -141,12 +141,12 @@ final class LockHistory {
 
     private String describe(Event event) {
         String message = event.message().replace(name, "NAME").replaceAll("(\\$[0-9]+\r|[^!-~])+", " ");
-        int from = Math.max(0, Math.min(message.indexOf("NAME"), message.length() - LONGEST_MESSAGE));
+        int from = Math.max(0, Math.min(message.indexOf("NAME"), message.length() - MAX_MESSAGE_LENGTH));
         return String.format(
                 Locale.ROOT,
                 "%7d ms  %s %s",
                 event.at().toMillis(),
                 event.what(),
-                message.substring(from, Math.min(message.length(), from + LONGEST_MESSAGE)));
+                message.substring(from, Math.min(message.length(), from + MAX_MESSAGE_LENGTH)));
     }
 }

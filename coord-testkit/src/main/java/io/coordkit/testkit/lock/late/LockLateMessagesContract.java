@@ -39,7 +39,7 @@ public abstract class LockLateMessagesContract {
     private static final int CLIENTS = 3;
     private static final int CALLERS_PER_CLIENT = 8;
     private static final int TTLS_WITH_FAULTS = TestSize.of(2, 40);
-    private static final int LEAST_HOLDS = TestSize.of(50, 500);
+    private static final int MIN_HOLDS = TestSize.of(50, 500);
     private static final int HISTORIES_SHOWN = 2;
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 
@@ -94,7 +94,7 @@ public abstract class LockLateMessagesContract {
         }
         if (!enough) {
             throw new TooLate(
-                    "Not in time: " + LEAST_HOLDS + " holds and each other event, with seed " + seed + ": "
+                    "Not in time: " + MIN_HOLDS + " holds and each other event, with seed " + seed + ": "
                             + run.counts(),
                     null);
         }
@@ -118,7 +118,7 @@ public abstract class LockLateMessagesContract {
         try {
             while (run.violations().isEmpty() && System.nanoTime() - end < MAX_WAIT.toNanos()) {
                 if (System.nanoTime() - end > 0
-                        && run.counts().getOrDefault(RandomLockCaller.HOLD, 0) >= LEAST_HOLDS
+                        && run.counts().getOrDefault(RandomLockCaller.HOLD, 0) >= MIN_HOLDS
                         && !run.counts().containsValue(0)) {
                     return true;
                 }

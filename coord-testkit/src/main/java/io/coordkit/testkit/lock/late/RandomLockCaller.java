@@ -28,7 +28,7 @@ final class RandomLockCaller implements Callable<Boolean> {
     private static final String SHORTER = "extend to a short lease";
 
     /** The longest minimum time, in TTLs. No lease is shorter. */
-    private static final double LONGEST_MINIMUM = 0.5;
+    private static final double MAX_MINIMUM_HOLD = 0.5;
 
     /** How many locks are used so often that they have queues of waiters. */
     private static final int BUSY_LOCKS = 4;
@@ -66,7 +66,7 @@ final class RandomLockCaller implements Callable<Boolean> {
 
     private void use(LockHistory lock) throws InterruptedException, ExecutionException {
         boolean leased = observer.hasLeases() && chance(0.75);
-        Duration atLeast = leased && chance(0.4) ? upTo(LONGEST_MINIMUM) : Duration.ZERO;
+        Duration atLeast = leased && chance(0.4) ? upTo(MAX_MINIMUM_HOLD) : Duration.ZERO;
         Duration atMost = chance(0.8) ? LONG_LEASE : shortLease();
         Mutex mutex = client.mutex(lock.name());
         Duration askedAt = lock.now();
@@ -141,7 +141,7 @@ final class RandomLockCaller implements Callable<Boolean> {
             lock.note(name + " extends to " + atMost.toMillis() + " ms");
             hold.extend(atMost);
         } else {
-            Duration atLeast = upTo(LONGEST_MINIMUM);
+            Duration atLeast = upTo(MAX_MINIMUM_HOLD);
             Duration minimumEnd = lock.now().plus(atLeast);
             lock.note(name + " extends to " + describe(atLeast, atMost));
             lock.mayEndMinimumAt(hold, minimumEnd);
@@ -152,7 +152,7 @@ final class RandomLockCaller implements Callable<Boolean> {
     }
 
     private Duration shortLease() {
-        return run.ttls(random.nextDouble(LONGEST_MINIMUM, 0.8));
+        return run.ttls(random.nextDouble(MAX_MINIMUM_HOLD, 0.8));
     }
 
     private static String describe(Duration atLeast, Duration atMost) {

@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 @Tag("slow")
 @Tag("extended")
 class LockLateMessagesSelfTest {
-    private static final int MOST_RUNS = 100;
+    private static final int MAX_RUNS = 100;
 
     @Rule
     void L80_acceptsACorrectBackend() throws Exception {
@@ -47,7 +47,7 @@ class LockLateMessagesSelfTest {
     /** The search is random, so one run may miss the fault, or may first find another of its effects. */
     private static void assertFinds(Fault fault, String violation) {
         assertThatThrownBy(() -> {
-                    for (int i = 0; i < MOST_RUNS; i++) {
+                    for (int i = 0; i < MAX_RUNS; i++) {
                         try {
                             run(fault, Duration.ofMillis(800));
                         } catch (AssertionError e) {

@@ -19,7 +19,7 @@ import java.util.function.Supplier;
  * @param limit the maximum wait for an answer
  */
 record EtcdIdCalls(Duration pause, Duration limit) {
-    private static final int MOST_IN_FLIGHT = 3;
+    private static final int MAX_IN_FLIGHT = 3;
 
     /**
      * Returns the answer to a call. If the call fails, {@link EtcdFailures#explain} gives the exception.
@@ -28,7 +28,7 @@ record EtcdIdCalls(Duration pause, Duration limit) {
      */
     <T> T await(String what, Supplier<CompletableFuture<T>> call) {
         CompletableFuture<T> answer = new CompletableFuture<>();
-        Semaphore attempts = new Semaphore(MOST_IN_FLIGHT);
+        Semaphore attempts = new Semaphore(MAX_IN_FLIGHT);
         long end = System.nanoTime() + limit.toNanos();
         while (true) {
             if (attempts.tryAcquire()) {

@@ -39,8 +39,8 @@ final class EtcdWorkers implements WorkerRecords {
     private static final String OWNERS = "ck/ids/l/";
     private static final char END_OF_TAG = '\0';
     private static final Duration CALL_LIMIT = Duration.ofSeconds(5);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
-    private static final EtcdIdCalls FIRST_CALL = new EtcdIdCalls(LONGEST_PAUSE, Duration.ofSeconds(20));
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
+    private static final EtcdIdCalls FIRST_CALL = new EtcdIdCalls(MAX_PAUSE, Duration.ofSeconds(20));
     private static final WorkerGuarantees GUARANTEES = guaranteed();
 
     private final Map<String, Long> leases = new ConcurrentHashMap<>();
@@ -114,7 +114,7 @@ final class EtcdWorkers implements WorkerRecords {
     /** A renewal needs up to three calls, and several of them must fit into a window. */
     private static EtcdIdCalls calls(Duration window) {
         Duration tenth = window.dividedBy(10);
-        return new EtcdIdCalls(tenth.compareTo(LONGEST_PAUSE) < 0 ? tenth : LONGEST_PAUSE, CALL_LIMIT);
+        return new EtcdIdCalls(tenth.compareTo(MAX_PAUSE) < 0 ? tenth : MAX_PAUSE, CALL_LIMIT);
     }
 
     private Records records(TxnResponse reply) {

@@ -17,7 +17,7 @@ import org.apache.kafka.clients.producer.ProducerConfig;
  * of its constructor win. Kafka has no method for this, so this class reads fields.
  */
 final class ProducerSerializers {
-    private static final int MOST_WRAPPERS = 4;
+    private static final int MAX_WRAPPERS = 4;
 
     private static final String OF_SPRING = "org.springframework.kafka.support.serializer.";
 
@@ -32,7 +32,7 @@ final class ProducerSerializers {
                         producer,
                         Objects::nonNull,
                         outer -> onlyField(outer, Producer.class).orElse(null))
-                .limit(MOST_WRAPPERS + 1)
+                .limit(MAX_WRAPPERS + 1)
                 .filter(KafkaProducer.class::isInstance)
                 .findFirst()
                 .flatMap(inner -> onlyField(inner, ProducerConfig.class))

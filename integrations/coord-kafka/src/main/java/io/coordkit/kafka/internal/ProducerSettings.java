@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /** The checked settings of a producer. With them, Kafka does not lose or change an acknowledged record. Immutable. */
 final class ProducerSettings {
-    private static final long LEAST_DELIVERY_MILLIS = 5_000;
+    private static final long MIN_DELIVERY_MILLIS = 5_000;
     private static final Map<String, Class<?>> SERIALIZERS = Map.of(
             KEY_SERIALIZER_CLASS_CONFIG, StringSerializer.class,
             VALUE_SERIALIZER_CLASS_CONFIG, ByteArraySerializer.class);
@@ -137,7 +137,7 @@ final class ProducerSettings {
         // The producer must give a record up before another process can claim its message, and send later ones.
         long delivery = millis(DELIVERY_TIMEOUT_MS_CONFIG);
         if (!values.containsKey(DELIVERY_TIMEOUT_MS_CONFIG)) {
-            delivery = Math.min(delivery, Math.max(LEAST_DELIVERY_MILLIS, lease.toMillis() / 2));
+            delivery = Math.min(delivery, Math.max(MIN_DELIVERY_MILLIS, lease.toMillis() / 2));
         }
         long linger = millis(LINGER_MS_CONFIG);
         long request = Math.min(millis(REQUEST_TIMEOUT_MS_CONFIG), Math.max(1_000, (delivery - linger) * 2 / 3));

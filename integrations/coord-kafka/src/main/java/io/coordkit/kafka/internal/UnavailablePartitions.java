@@ -31,7 +31,7 @@ final class UnavailablePartitions {
     private static final int WHOLE_TOPIC = -1;
 
     /** A function can name any number of topics. */
-    private static final int MOST = 10_000;
+    private static final int MAX_ENTRIES = 10_000;
 
     /** Repeats come in bursts. After a recovery, they should not all fail while the first one is on its way. */
     private static final long WAIT_FOR_PROBE = Duration.ofMillis(250).toNanos();
@@ -67,7 +67,7 @@ final class UnavailablePartitions {
     }
 
     void add(String topic, @Nullable Integer partition, Exception failure) {
-        if (outages.size() >= MOST) {
+        if (outages.size() >= MAX_ENTRIES) {
             outages.clear();
         }
         long now = System.nanoTime();

@@ -31,7 +31,7 @@ public final class ApplicationWork
     /** Spring stops higher phases first. */
     public static final int PHASE = 2;
 
-    private static final Duration LONGEST_WAIT_FOR_START = Duration.ofSeconds(10);
+    private static final Duration MAX_WAIT_FOR_START = Duration.ofSeconds(10);
     private static final Duration POLL = Duration.ofMillis(20);
 
     private final ConfigurableListableBeanFactory beans;
@@ -75,7 +75,7 @@ public final class ApplicationWork
         while (!hasAllBeans && !gate.isAwaited()) {
             if (!gate.isOpen()
                     || Thread.currentThread().isInterrupted()
-                    || System.nanoTime() - began > LONGEST_WAIT_FOR_START.toNanos()) {
+                    || System.nanoTime() - began > MAX_WAIT_FOR_START.toNanos()) {
                 throw new IllegalStateException(
                         "The application has not created all its beans yet, so this call is repeated later."
                                 + " Do not wait for it in a constructor or in @PostConstruct");

@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class StoreHealth {
     private static final String LOCK = "coordkit/health";
-    private static final Duration LONGEST_CHECK = Duration.ofSeconds(1);
+    private static final Duration MAX_CHECK = Duration.ofSeconds(1);
 
     private final LockClient locks;
     private final Duration limit;
@@ -55,7 +55,7 @@ public final class StoreHealth {
     public Result check() {
         CompletableFuture<?> asked = ask();
         try {
-            asked.get(LONGEST_CHECK.toNanos(), TimeUnit.NANOSECONDS);
+            asked.get(MAX_CHECK.toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         } catch (ExecutionException | TimeoutException e) {

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  */
 final class BasketCall implements StreamObserver<BasketRequest> {
     private static final Logger log = LoggerFactory.getLogger(BasketCall.class);
-    private static final long MOST_UNITS = 1_000_000;
+    private static final long MAX_UNITS = 1_000_000;
 
     private final String id = UUID.randomUUID().toString();
     private final Baskets baskets;
@@ -73,11 +73,11 @@ final class BasketCall implements StreamObserver<BasketRequest> {
     }
 
     private void set(Line line) {
-        boolean valid = line.getQuantity() >= 0 && line.getQuantity() <= MOST_UNITS;
+        boolean valid = line.getQuantity() >= 0 && line.getQuantity() <= MAX_UNITS;
         reply(
                 valid
                         ? baskets.set(id, line.getSku(), line.getQuantity()).orElse("")
-                        : "quantity must be from 0 to " + MOST_UNITS + ", was " + line.getQuantity());
+                        : "quantity must be from 0 to " + MAX_UNITS + ", was " + line.getQuantity());
     }
 
     private void order(String orderNo) {

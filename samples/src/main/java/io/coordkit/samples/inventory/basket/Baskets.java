@@ -33,7 +33,7 @@ public final class Baskets {
     /** How many baskets one statement extends. One statement for each could last longer than {@link #KEPT}. */
     private static final int EXTENDED_TOGETHER = 500;
 
-    private static final int MOST_EXPIRED = 1_000;
+    private static final int MAX_EXPIRED = 1_000;
 
     private record Row(String basket, String sku, long quantity) {}
 
@@ -124,7 +124,7 @@ public final class Baskets {
     /** Gives back the units of baskets whose time is over. Leaves some for the next call if there are very many. */
     public void giveBackExpired() {
         long now = clock.millis();
-        rows("kept_until < ?", now).stream().limit(MOST_EXPIRED).forEach(row -> giveBack(row, now));
+        rows("kept_until < ?", now).stream().limit(MAX_EXPIRED).forEach(row -> giveBack(row, now));
     }
 
     private void giveBack(Row row, long expiredBefore) {

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
 public final class OpenBaskets implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(OpenBaskets.class);
     private static final Duration ROUND = Duration.ofSeconds(10);
-    private static final Duration LONGEST_END = Duration.ofSeconds(5);
+    private static final Duration MAX_END = Duration.ofSeconds(5);
 
     private final Baskets baskets;
     private final Set<BasketCall> calls = ConcurrentHashMap.newKeySet();
@@ -73,7 +73,7 @@ public final class OpenBaskets implements AutoCloseable {
     public void endCalls() {
         long began = System.nanoTime();
         for (BasketCall call : calls) {
-            if (System.nanoTime() - began > LONGEST_END.toNanos()) {
+            if (System.nanoTime() - began > MAX_END.toNanos()) {
                 log.warn("The database is slow. The units of {} baskets are free in a minute", calls.size());
                 return;
             }

@@ -19,8 +19,8 @@ import java.util.TreeMap;
  * <p>The exceptions become the status of the call, see {@link io.coordkit.samples.calls.FailureInterceptor}.
  */
 public final class RestockCall implements StreamObserver<RestockRequest> {
-    private static final int MOST_LINES = 10_000;
-    private static final long MOST_UNITS = 1_000_000;
+    private static final int MAX_LINES = 10_000;
+    private static final long MAX_UNITS = 1_000_000;
 
     private final Deliveries deliveries;
     private final StreamObserver<RestockReply> answer;
@@ -46,15 +46,15 @@ public final class RestockCall implements StreamObserver<RestockRequest> {
             return;
         }
         Line line = request.getLine();
-        if (line.getQuantity() < 1 || line.getQuantity() > MOST_UNITS) {
-            throw invalid("quantity of " + Shown.quoted(line.getSku()) + " must be from 1 to " + MOST_UNITS + ", was "
+        if (line.getQuantity() < 1 || line.getQuantity() > MAX_UNITS) {
+            throw invalid("quantity of " + Shown.quoted(line.getSku()) + " must be from 1 to " + MAX_UNITS + ", was "
                     + line.getQuantity());
         }
         if (!Keys.isKey(line.getSku(), ProductFile.MAX_SKU)) {
             throw invalid("unknown sku " + Shown.quoted(line.getSku()) + ", nothing was added");
         }
-        if (++lines > MOST_LINES) {
-            throw invalid("a delivery has at most " + MOST_LINES + " lines; send the others as another delivery");
+        if (++lines > MAX_LINES) {
+            throw invalid("a delivery has at most " + MAX_LINES + " lines; send the others as another delivery");
         }
         units.merge(line.getSku(), line.getQuantity(), Long::sum);
     }

@@ -14,7 +14,7 @@ import java.util.Optional;
 
 /** Sends the changes of orders to the callers that watch them. Thread-safe. */
 public final class OrderEventsService extends OrderEventsGrpc.OrderEventsImplBase implements StreamingService {
-    private static final int MOST_LATEST = 100;
+    private static final int MAX_LATEST = 100;
 
     private final OrderFeed feed;
     private final StoredOrders stored;
@@ -43,7 +43,7 @@ public final class OrderEventsService extends OrderEventsGrpc.OrderEventsImplBas
 
     @Override
     public void watchOrders(WatchOrdersRequest request, StreamObserver<OrderEvent> answer) {
-        int latest = Math.max(0, Math.min(MOST_LATEST, request.getLatest()));
+        int latest = Math.max(0, Math.min(MAX_LATEST, request.getLatest()));
         Watcher watcher = watcher("WatchOrders", answer, Optional.empty());
         feed.execute(() -> watcher.attempt(() -> {
             feed.add(watcher);

@@ -16,7 +16,7 @@ import java.util.Set;
  * because otherwise one slow caller could use up the memory. All methods run on the thread of the feed.
  */
 final class Watcher {
-    private static final int MOST_WAITING = 10_000;
+    private static final int MAX_WAITING = 10_000;
     static final Set<OrderState> LAST = Set.of(OrderState.ORDER_CONFIRMED, OrderState.ORDER_CANCELLED);
 
     private final String name;
@@ -89,9 +89,9 @@ final class Watcher {
         sent = event.getState();
         waiting.add(event);
         flush();
-        if (waiting.size() > MOST_WAITING) {
+        if (waiting.size() > MAX_WAITING) {
             end(CallFailure.TOO_SLOW.status(
-                    name + ": the caller reads too slowly, and " + MOST_WAITING + " events wait; call again"));
+                    name + ": the caller reads too slowly, and " + MAX_WAITING + " events wait; call again"));
         }
     }
 

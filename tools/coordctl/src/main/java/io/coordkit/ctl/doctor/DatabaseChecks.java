@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Checks a SQL database, in a session of the part's own account, because accounts can have settings of their own. */
 final class DatabaseChecks {
-    private static final int LONGEST_IDLE_SECONDS = 3_600;
+    private static final int MAX_IDLE_SECONDS = 3_600;
     private static final int XA_CONNECTIONS = 32;
     private static final int H2_IS_OPEN = 90020;
     private static final int H2_IS_MISSING = 90146;
@@ -193,7 +193,7 @@ final class DatabaseChecks {
     private void idle(String setting, String inSeconds, String remedy) {
         list.check(setting, "The server ends the transactions of crashed machines", () -> {
             double seconds = sql.one(row -> row.getDouble(1), inSeconds);
-            if (seconds == 0 || seconds > LONGEST_IDLE_SECONDS) {
+            if (seconds == 0 || seconds > MAX_IDLE_SECONDS) {
                 list.warn("If a machine crashes, its rows can stay locked for hours", remedy);
             }
         });

@@ -19,7 +19,7 @@ import java.util.function.Function;
 /** Checks all stores at the same time, so that one that does not answer delays no other. */
 public final class Doctor {
     /** A store that is slow to answer every question is given up after this many timeouts. */
-    private static final int MOST_TIMEOUTS = 4;
+    private static final int MAX_TIMEOUTS = 4;
 
     private static final String SETTINGS = "settings";
     private static final String START = "start";
@@ -108,7 +108,7 @@ public final class Doctor {
     }
 
     private void awaitAll() throws InterruptedException {
-        Duration limit = timeout.multipliedBy(MOST_TIMEOUTS);
+        Duration limit = timeout.multipliedBy(MAX_TIMEOUTS);
         long deadline = System.nanoTime() + limit.toNanos();
         try {
             for (Map.Entry<Thread, Checklist> each : running.entrySet()) {

@@ -24,7 +24,7 @@ import java.util.stream.IntStream;
 /** Checks an etcd cluster. */
 final class EtcdChecks {
     private static final int OPERATIONS = 5;
-    private static final Duration SHORTEST_LEASE = Duration.ofSeconds(2);
+    private static final Duration MIN_LEASE = Duration.ofSeconds(2);
 
     private EtcdChecks() {}
 
@@ -57,7 +57,7 @@ final class EtcdChecks {
                     list.warn("With fewer than three members, etcd stops if one is lost", "Run three or five members");
                 }
             });
-            if (store.use() == Use.LOCKS && store.ttl().compareTo(SHORTEST_LEASE) < 0) {
+            if (store.use() == Use.LOCKS && store.ttl().compareTo(MIN_LEASE) < 0) {
                 list.check(
                         "ttl",
                         "",

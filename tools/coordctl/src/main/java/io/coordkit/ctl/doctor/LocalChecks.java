@@ -7,7 +7,7 @@ import java.nio.file.Path;
 
 /** Checks the stores that have no server. */
 final class LocalChecks {
-    private static final long LEAST_FREE_MEGABYTES = 1_000;
+    private static final long MIN_FREE_MEGABYTES = 1_000;
 
     private LocalChecks() {}
 
@@ -40,7 +40,7 @@ final class LocalChecks {
 
     private static void space(Path directory, Checklist list) throws IOException {
         long free = Files.getFileStore(directory).getUsableSpace() / 1_000_000;
-        if (free < LEAST_FREE_MEGABYTES) {
+        if (free < MIN_FREE_MEGABYTES) {
             list.warn("The disk has only " + free + " MB left", "Free disk space. A full disk stops all transactions");
         }
     }

@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /** Checks that a failover of MySQL or MariaDB keeps acknowledged commits. */
 record ReplicationChecks(Checklist list, Statements sql) {
-    private static final Duration SHORTEST_TIMEOUT = Duration.ofHours(1);
+    private static final Duration MIN_TIMEOUT = Duration.ofHours(1);
     private static final String SEE = ". See " + MySqlReplication.RECIPE;
 
     /** @param database its URL, without secrets */
@@ -35,7 +35,7 @@ record ReplicationChecks(Checklist list, Statements sql) {
     }
 
     private void settings(MySqlReplication replication) {
-        if (replication.timeout().compareTo(SHORTEST_TIMEOUT) < 0) {
+        if (replication.timeout().compareTo(MIN_TIMEOUT) < 0) {
             list.warn(
                     "If no replica answers for " + LogText.duration(replication.timeout())
                             + ", the replication becomes asynchronous. A failover may then lose acknowledged commits",

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * command gets SIGTERM. If a tenth is left, it gets SIGKILL. So it has ended before the store gives the lock away.
  */
 public final class LockedJob {
-    private static final Duration LONGEST_PAUSE = Duration.ofMillis(100);
+    private static final Duration MAX_PAUSE = Duration.ofMillis(100);
     private static final Duration BETWEEN_SCANS = Duration.ofSeconds(1);
 
     /** How long children may outlast the command, for example to write the rest of its output. */
@@ -42,7 +42,7 @@ public final class LockedJob {
         this.ttl = ttl;
         this.grace = grace;
         this.messages = messages;
-        this.pause = Duration.ofNanos(Math.min(LONGEST_PAUSE.toNanos(), ttl.toNanos() / 50));
+        this.pause = Duration.ofNanos(Math.min(MAX_PAUSE.toNanos(), ttl.toNanos() / 50));
     }
 
     /**

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
  * @param profiles the active ones
  */
 record ConfigSources(List<ConfigSource> all, List<String> profiles) {
-    private static final int MOST_REPLACEMENTS = 200;
+    private static final int MAX_REPLACEMENTS = 200;
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([\\w.-]+)");
 
     /** Returns the value without placeholders; empty if it is missing or blank. */
@@ -106,7 +106,7 @@ record ConfigSources(List<ConfigSource> all, List<String> profiles) {
     }
 
     private String value(String key, String placeholder, AtomicInteger replaced) {
-        if (replaced.incrementAndGet() > MOST_REPLACEMENTS) {
+        if (replaced.incrementAndGet() > MAX_REPLACEMENTS) {
             throw new ConfigurationException("The placeholders in " + key + " refer to each other in a circle");
         }
         int colon = outside(placeholder, 0, ':');

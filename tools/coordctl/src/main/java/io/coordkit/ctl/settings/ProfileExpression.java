@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 /** Evaluates a condition on Spring's profiles, such as {@code prod & !(eu | us)}. */
 final class ProfileExpression {
     private static final Pattern TOKEN = Pattern.compile("[!&|()]|[^!&|()\\s]+");
-    private static final int MOST_TOKENS = 200;
+    private static final int MAX_TOKENS = 200;
 
     private final Deque<String> tokens = new ArrayDeque<>();
     private final String text;
@@ -24,7 +24,7 @@ final class ProfileExpression {
 
     static boolean matches(String text, Collection<String> active) {
         ProfileExpression expression = new ProfileExpression(text, active);
-        expression.require(expression.tokens.size() <= MOST_TOKENS);
+        expression.require(expression.tokens.size() <= MAX_TOKENS);
         boolean result = expression.chain();
         expression.require(expression.tokens.isEmpty());
         return result;

@@ -34,7 +34,7 @@ final class YamlDocuments {
     private static final String MARKER = UUID.randomUUID().toString();
 
     /** Aliases can repeat a part of the file without end. */
-    private static final int MOST_NODES = 100_000;
+    private static final int MAX_NODES = 100_000;
 
     private static final int DEEPEST = 50;
 
@@ -78,7 +78,7 @@ final class YamlDocuments {
     }
 
     private void flatten(String key, Node node, int depth, Map<String, String> values) {
-        if (++nodes > MOST_NODES || depth > DEEPEST) {
+        if (++nodes > MAX_NODES || depth > DEEPEST) {
             throw refusal(node.getStartMark(), "there are too many values, or an alias contains itself");
         }
         if (node instanceof ScalarNode scalar) {
@@ -105,7 +105,7 @@ final class YamlDocuments {
             Node value = entry.getValueNode();
             if (entry.getKeyNode().getTag().equals(Tag.MERGE)) {
                 for (Node other : value instanceof SequenceNode list ? list.getValue() : List.of(value)) {
-                    if (!(other instanceof MappingNode merged) || ++nodes > MOST_NODES || depth > DEEPEST) {
+                    if (!(other instanceof MappingNode merged) || ++nodes > MAX_NODES || depth > DEEPEST) {
                         throw refusal(other.getStartMark(), "'<<' must refer to another map");
                     }
                     entries(merged, depth + 1).forEach(entries::putIfAbsent);

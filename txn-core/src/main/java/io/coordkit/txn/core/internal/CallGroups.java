@@ -21,7 +21,7 @@ import java.util.function.Consumer;
  * @param <C> a call
  */
 public final class CallGroups<C> {
-    private static final int LARGEST = 32;
+    private static final int MAX_SIZE = 32;
     private static final Duration MAX_WAIT = Duration.ofMillis(20);
 
     /** Further calls run alone, and so count towards the limit of their own queue. */
@@ -83,7 +83,7 @@ public final class CallGroups<C> {
         List<C> group;
         C next;
         synchronized (this) {
-            group = take(LARGEST);
+            group = take(MAX_SIZE);
             next = waiting.peek();
         }
         try {

@@ -45,7 +45,7 @@ public final class LogMembership implements AutoCloseable {
     private static final Logger logger = LoggerFactory.getLogger(LogMembership.class);
     private static final int RENEWALS_PER_LEASE = 3;
     /** The longest pause after a failed renewal. */
-    private static final Duration LONGEST_RETRY_PAUSE = Duration.ofSeconds(1);
+    private static final Duration MAX_RETRY_PAUSE = Duration.ofSeconds(1);
     /** How long a caller waits for a renewal that is due or under way. */
     private static final Duration RENEWAL_WAIT = Duration.ofSeconds(1);
 
@@ -123,7 +123,7 @@ public final class LogMembership implements AutoCloseable {
     }
 
     private Duration pauseAfterFailure() {
-        return renewalInterval().compareTo(LONGEST_RETRY_PAUSE) < 0 ? renewalInterval() : LONGEST_RETRY_PAUSE;
+        return renewalInterval().compareTo(MAX_RETRY_PAUSE) < 0 ? renewalInterval() : MAX_RETRY_PAUSE;
     }
 
     private synchronized void scheduleNext(Duration pause) {

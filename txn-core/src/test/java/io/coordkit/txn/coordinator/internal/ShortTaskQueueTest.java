@@ -13,11 +13,11 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 class ShortTaskQueueTest {
-    private static final int MOST = 8;
+    private static final int MAX_THREADS = 8;
 
-    private final ThreadPoolExecutor pool = Threads.ofOpener().pool("few", MOST, Integer.MAX_VALUE);
+    private final ThreadPoolExecutor pool = Threads.ofOpener().pool("few", MAX_THREADS, Integer.MAX_VALUE);
     private final SystemScheduler scheduler = new SystemScheduler("few-timer");
-    private final ShortTaskQueue threads = new ShortTaskQueue(pool, MOST, scheduler);
+    private final ShortTaskQueue threads = new ShortTaskQueue(pool, MAX_THREADS, scheduler);
 
     @AfterEach
     void close() {
@@ -28,8 +28,8 @@ class ShortTaskQueueTest {
     @Test
     void tasksThatBlock_doNotDelayOthers_asLongAsThePoolHasThreads() throws Exception {
         CountDownLatch end = new CountDownLatch(1);
-        CountDownLatch blocked = new CountDownLatch(MOST - 1);
-        for (int i = 0; i < MOST - 1; i++) {
+        CountDownLatch blocked = new CountDownLatch(MAX_THREADS - 1);
+        for (int i = 0; i < MAX_THREADS - 1; i++) {
             threads.execute(() -> {
                 blocked.countDown();
                 awaitQuietly(end);
@@ -70,7 +70,7 @@ class ShortTaskQueueTest {
     void shortTasks_runOnOneThreadForEachProcessor() throws Exception {
         Set<Thread> used = ConcurrentHashMap.newKeySet();
         CountDownLatch hold = new CountDownLatch(1);
-        int processors = Math.min(MOST, Runtime.getRuntime().availableProcessors());
+        int processors = Math.min(MAX_THREADS, Runtime.getRuntime().availableProcessors());
         CountDownLatch done = new CountDownLatch(1_000);
         scheduler.close(); // so that a busy machine does not look like blocked tasks
         for (int i = 0; i < processors; i++) {

@@ -35,7 +35,7 @@ import org.redisson.connection.ServiceManager;
  */
 final class RedissonPipeline {
     /** In a smaller pool, Redisson shares connections by itself, and the application could need the borrowed one. */
-    private static final int SMALLEST_POOL = 10;
+    private static final int MIN_POOL_SIZE = 10;
 
     private final RedisCommand<?> evalSha = new RedisCommand<>(RedissonVersion.LIST.getCommand(), "EVALSHA");
     private final Map<MasterSlaveEntry, Loan> loans = new ConcurrentHashMap<>();
@@ -55,7 +55,7 @@ final class RedissonPipeline {
             return Optional.empty();
         }
         MasterSlaveServersConfig config = redisson.getServiceManager().getConfig();
-        return config.getMasterConnectionPoolSize() >= SMALLEST_POOL && config.getRetryAttempts() > 0
+        return config.getMasterConnectionPoolSize() >= MIN_POOL_SIZE && config.getRetryAttempts() > 0
                 ? Optional.of(new RedissonPipeline(redisson))
                 : Optional.empty();
     }

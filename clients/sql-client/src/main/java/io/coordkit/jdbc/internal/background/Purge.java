@@ -22,7 +22,7 @@ public final class Purge {
     private static final Logger log = LoggerFactory.getLogger(Purge.class);
     private static final int SPARE_TIME_DIVISOR = 20;
     private static final int INTERVALS_OF_REST = 10;
-    private static final Duration LONGEST_REST = Duration.ofMinutes(1);
+    private static final Duration MAX_REST = Duration.ofMinutes(1);
     private static final Duration PAUSE_IN_BACKLOG = Duration.ofSeconds(1);
 
     private final String rows;
@@ -81,7 +81,7 @@ public final class Purge {
             }
             // A database that hangs must leave the loop's time to the purges of other databases.
             long now = nanoTime.getAsLong();
-            restUntil = now + Math.min((now - start) * SPARE_TIME_DIVISOR, LONGEST_REST.toNanos());
+            restUntil = now + Math.min((now - start) * SPARE_TIME_DIVISOR, MAX_REST.toNanos());
             isFailing = true;
             return false;
         }
@@ -94,7 +94,7 @@ public final class Purge {
     public void runUnlessIdle(Duration interval) {
         long now = nanoTime.getAsLong();
         if (added.sum() > 0 || now - restUntil >= 0) {
-            long rest = Math.min(INTERVALS_OF_REST * interval.toNanos(), LONGEST_REST.toNanos());
+            long rest = Math.min(INTERVALS_OF_REST * interval.toNanos(), MAX_REST.toNanos());
             restUntil = run(interval, batch).deleted() == 0 ? now + rest : now;
         }
     }

@@ -39,7 +39,7 @@ final class HintSender {
             + " payload, n)) AS known ORDER BY n";
 
     private static final Duration FIRST_LOOK = Duration.ofMillis(2);
-    private static final Duration LONGEST_PAUSE = Duration.ofSeconds(1);
+    private static final Duration MAX_PAUSE = Duration.ofSeconds(1);
 
     /**
      * The least time between two notifications. Each one makes all receivers scan. So the time grows by a millisecond
@@ -47,12 +47,12 @@ final class HintSender {
      */
     private static final Duration GATHER = Duration.ofMillis(4);
 
-    private static final int MOST_GATHERED = 150;
+    private static final int MAX_GATHERED = 150;
 
     /** Longer transactions, and further hints, are left to the polls. */
-    private static final Duration LONGEST_TRANSACTION = Duration.ofMinutes(1);
+    private static final Duration MAX_TRANSACTION = Duration.ofMinutes(1);
 
-    private static final int MOST_PENDING = 2_000;
+    private static final int MAX_PENDING = 2_000;
     private static final Duration LINGER = Duration.ofSeconds(2);
     private static final Duration CLOSE_WAIT = Duration.ofSeconds(1);
     private static final Backoff AFTER_FAILURE = Backoff.forFailures(Duration.ofMillis(100), Duration.ofSeconds(10));
@@ -77,7 +77,7 @@ final class HintSender {
         this.executor = executor;
         this.threads = threads;
         this.loop = new BackgroundLoop(
-                threads, THREAD, "Other processes could not be woken", LONGEST_PAUSE, () -> send(Duration.ZERO));
+                threads, THREAD, "Other processes could not be woken", MAX_PAUSE, () -> send(Duration.ZERO));
     }
 
     /** Throws if the server or the account lacks the functions that tell of a commit. */
@@ -95,7 +95,7 @@ final class HintSender {
     }
 
     private void add(Pending hint, Duration delay) {
-        if (pending.size() < MOST_PENDING) {
+        if (pending.size() < MAX_PENDING) {
             long now = System.nanoTime();
             lastAdded = now;
             pending.put(hint, new Timing(now, now + delay.toNanos()));
@@ -136,7 +136,7 @@ final class HintSender {
                     sql -> sql.list(row -> String.valueOf(row.getString(1)), SEND, transactions, payloads));
             failures = 0;
             int commits = Collections.frequency(states, "committed");
-            loop.pause(commits == 0 ? FIRST_LOOK.dividedBy(2) : GATHER.plusMillis(Math.min(commits, MOST_GATHERED)));
+            loop.pause(commits == 0 ? FIRST_LOOK.dividedBy(2) : GATHER.plusMillis(Math.min(commits, MAX_GATHERED)));
             for (int i = 0; i < states.size(); i++) {
                 if (states.get(i).equals("in progress")) {
                     askAgain(hints.get(i).getKey(), hints.get(i).getValue().since());
@@ -150,8 +150,8 @@ final class HintSender {
 
     private void askAgain(Pending hint, long since) {
         long now = System.nanoTime();
-        if (now - since < LONGEST_TRANSACTION.toNanos()) {
-            pending.putIfAbsent(hint, new Timing(since, now + Math.min((now - since) / 2, LONGEST_PAUSE.toNanos())));
+        if (now - since < MAX_TRANSACTION.toNanos()) {
+            pending.putIfAbsent(hint, new Timing(since, now + Math.min((now - since) / 2, MAX_PAUSE.toNanos())));
         }
     }
 
@@ -173,7 +173,7 @@ final class HintSender {
         if (hasWork()) {
             try {
                 Uninterruptibly.get(
-                        CompletableFuture.runAsync(() -> send(LONGEST_PAUSE), threads.perTask(THREAD)), CLOSE_WAIT);
+                        CompletableFuture.runAsync(() -> send(MAX_PAUSE), threads.perTask(THREAD)), CLOSE_WAIT);
             } catch (ExecutionException | TimeoutException e) {
                 log.debug("The last hints were not sent, so other processes find that work at the next poll", e);
             }

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 public final class ConnectionUnwrapper {
     private static final List<String> DRIVERS =
             List.of("org.postgresql.PGConnection", "com.mysql.cj.jdbc.JdbcConnection");
-    private static final int MOST_WRAPPERS = 8;
+    private static final int MAX_WRAPPERS = 8;
     private static final Logger log = LoggerFactory.getLogger(ConnectionUnwrapper.class);
 
     private ConnectionUnwrapper() {}
@@ -48,7 +48,7 @@ public final class ConnectionUnwrapper {
     private static Connection innermost(Connection ofPool) {
         Connection inner = ofPool;
         try {
-            for (int depth = 0; depth < MOST_WRAPPERS; depth++) {
+            for (int depth = 0; depth < MAX_WRAPPERS; depth++) {
                 inner = Objects.requireNonNull(inner.unwrap(Connection.class));
             }
             for (String type : DRIVERS) { // some wrappers have only returned themselves

@@ -13,7 +13,7 @@ import javax.sql.DataSource;
  * share a pool share nothing else. Thread-safe.
  */
 public final class ReservedConnections {
-    private static final int LEAST_LEFT = 4;
+    private static final int MIN_LEFT = 4;
 
     /** Changed only under its own monitor. */
     private static final List<Entry> ALL = new CopyOnWriteArrayList<>();
@@ -70,7 +70,7 @@ public final class ReservedConnections {
 
     /** How many connections Coordkit may keep of a pool of this size. */
     public static int mostOf(int size) {
-        return size - Math.max(LEAST_LEFT, (size + 1) / 2);
+        return size - Math.max(MIN_LEFT, (size + 1) / 2);
     }
 
     /** Finds the reserved connection for statements without joining it, so it may end at any time. */

@@ -28,7 +28,7 @@ public final class OwnPool extends HikariDataSource implements OwnSource {
     private static final Duration CHECK_SERVER_EVERY = Duration.ofSeconds(5);
 
     /** Longer than the timeout of a statement. */
-    private static final Duration LONGEST_USE = Duration.ofMinutes(2);
+    private static final Duration MAX_USE = Duration.ofMinutes(2);
 
     private final OpenedConnections opened;
     private final Threads threads = Threads.ofOpener();
@@ -110,7 +110,7 @@ public final class OwnPool extends HikariDataSource implements OwnSource {
         if (opened.killsAtAbort() && getHikariPoolMXBean().getActiveConnections() > 0) {
             threads.start(getPoolName() + "-close", () -> {
                 for (int second = 0;
-                        second < LONGEST_USE.toSeconds()
+                        second < MAX_USE.toSeconds()
                                 && getHikariPoolMXBean().getActiveConnections() > 0;
                         second++) {
                     LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());

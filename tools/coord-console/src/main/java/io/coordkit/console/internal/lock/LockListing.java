@@ -29,7 +29,7 @@ final class LockListing {
     private static final Duration ENOUGH = Duration.ofMillis(250);
 
     /** After this time, even a page without rows is returned. */
-    private static final Duration LONGEST = Duration.ofSeconds(3);
+    private static final Duration MAX_DURATION = Duration.ofSeconds(3);
 
     /** A process that has just started is slow. So it shows a few rows before it reads many. */
     private static final int FIRST_STEP = 100;
@@ -62,13 +62,13 @@ final class LockListing {
             byName(page).forEach((name, holders) -> rows.add(new HeldLock(kind, holders).row(clock.instant())));
             after = page.next();
             index += after.isEmpty() ? 1 : 0;
-            boolean isLate = System.nanoTime() - began > (rows.isEmpty() ? LONGEST : ENOUGH).toNanos();
+            boolean isLate = System.nanoTime() - began > (rows.isEmpty() ? MAX_DURATION : ENOUGH).toNanos();
             if (rows.size() >= query.limit() || (isLate && !after.isEmpty())) {
                 break;
             }
             // Redis compares this many keys with the prefix, and most of its keys may be no locks.
             step = page.holders().isEmpty() && !after.isEmpty()
-                    ? Math.min(SectionQuery.MOST_ROWS, step * 2)
+                    ? Math.min(SectionQuery.MAX_ROWS, step * 2)
                     : query.limit() - rows.size();
         }
         String cursor = Base64.getUrlEncoder().withoutPadding().encodeToString(after.getBytes(UTF_8));

@@ -33,7 +33,7 @@ public final class LockSection implements Section, AutoCloseable {
     public static final String RELEASE_NOW = "release-now";
 
     /** The limit of {@link LockAdmin#forceRelease(String, String)}. */
-    private static final int LONGEST_NOTE = 200;
+    private static final int MAX_NOTE_LENGTH = 200;
 
     private final InstantSource clock = InstantSource.system();
     private final int number;
@@ -184,8 +184,8 @@ public final class LockSection implements Section, AutoCloseable {
     private static String note(ActionRequest order) {
         String who = LogText.line(order.operator()) + ": ";
         String why = LogText.line(order.reason().strip());
-        if (why.isEmpty() || who.length() + why.length() > LONGEST_NOTE) {
-            throw new IllegalArgumentException("The reason must not be empty, and may have at most " + LONGEST_NOTE
+        if (why.isEmpty() || who.length() + why.length() > MAX_NOTE_LENGTH) {
+            throw new IllegalArgumentException("The reason must not be empty, and may have at most " + MAX_NOTE_LENGTH
                     + " characters together with the operator's name. They have " + (who.length() + why.length()));
         }
         return who + why;

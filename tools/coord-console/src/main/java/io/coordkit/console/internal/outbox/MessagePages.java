@@ -35,7 +35,7 @@ final class MessagePages {
         Optional<Entry> found = admin.show(id).map(Entry.class::cast);
         String after = "";
         while (found.isEmpty()) {
-            List<Skipped> page = admin.skipped(after, SectionQuery.MOST_ROWS);
+            List<Skipped> page = admin.skipped(after, SectionQuery.MAX_ROWS);
             if (page.isEmpty()) {
                 break;
             }
@@ -48,12 +48,12 @@ final class MessagePages {
         return found;
     }
 
-    /** Returns the later messages of the same key, up to {@value SectionQuery#MOST_ROWS}. */
+    /** Returns the later messages of the same key, up to {@value SectionQuery#MAX_ROWS}. */
     static List<OutboxAdmin.Waiting> behind(OutboxAdmin admin, Entry message) {
         return message instanceof Skipped || message.key().isEmpty()
                 ? List.of()
                 : admin.messages(
-                        message.destination(), message.key().get(), message.position(), SectionQuery.MOST_ROWS);
+                        message.destination(), message.key().get(), message.position(), SectionQuery.MAX_ROWS);
     }
 
     SectionPage next() {

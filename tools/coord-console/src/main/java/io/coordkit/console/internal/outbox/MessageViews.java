@@ -140,7 +140,7 @@ final class MessageViews {
         return switch (later) {
             case 0 -> "";
             case 1 -> ", and 1 later message waits behind it";
-            case SectionQuery.MOST_ROWS -> ", and " + later + " or more later messages wait behind it";
+            case SectionQuery.MAX_ROWS -> ", and " + later + " or more later messages wait behind it";
             default -> ", and " + later + " later messages wait behind it";
         };
     }

@@ -16,7 +16,7 @@ import java.util.Optional;
  */
 public record ActionRequest(
         String action, String key, String seen, String operator, String reason, Optional<Payload> result) {
-    private static final int LONGEST_OPERATOR = 100;
+    private static final int MAX_OPERATOR_LENGTH = 100;
 
     public ActionRequest(String action, String key, String seen, String operator, String reason) {
         this(action, key, seen, operator, reason, Optional.empty());
@@ -24,7 +24,7 @@ public record ActionRequest(
 
     /** Returns the operator's name, cut to what the stores keep. */
     public String storedOperator() {
-        return operator.substring(0, Math.min(operator.length(), LONGEST_OPERATOR));
+        return operator.substring(0, Math.min(operator.length(), MAX_OPERATOR_LENGTH));
     }
 
     /** Returns the reason without passwords. Throws an {@link IllegalArgumentException} if it is blank or too long. */

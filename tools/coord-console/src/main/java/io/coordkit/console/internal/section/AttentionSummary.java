@@ -122,7 +122,7 @@ public record AttentionSummary(long count, List<Group> groups) {
             Function<SectionQuery, SectionPage> list, Function<SectionRow, String> cause) {
         Map<String, String> filters = Map.of("state", "attention");
         Function<String, SectionPage> after =
-                position -> list.apply(new SectionQuery(filters, position, SectionQuery.MOST_ROWS));
+                position -> list.apply(new SectionQuery(filters, position, SectionQuery.MAX_ROWS));
         SectionPage end = new SectionPage(List.of(), "");
         Stream<SectionRow> rows = Stream.iterate(
                         after.apply(""),

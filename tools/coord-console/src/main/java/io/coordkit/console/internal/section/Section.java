@@ -37,7 +37,7 @@ public interface Section {
     }
 
     /**
-     * Returns the gids of up to {@value SectionQuery#MOST_ROWS} items that need attention, so that a transaction counts
+     * Returns the gids of up to {@value SectionQuery#MAX_ROWS} items that need attention, so that a transaction counts
      * once in all sections. Empty if the items belong to no transactions.
      */
     default List<String> gidsNeedingAttention() {

@@ -13,10 +13,10 @@ import java.util.Optional;
  *
  * @param filters the values of {@link Section#filters}, by name. A duration is given in ISO-8601
  * @param after {@link SectionPage#next} of the previous page; empty for the first page
- * @param limit about how many rows to return, from 1 to {@value #MOST_ROWS}
+ * @param limit about how many rows to return, from 1 to {@value #MAX_ROWS}
  */
 public record SectionQuery(Map<String, String> filters, String after, int limit) {
-    public static final int MOST_ROWS = 1_000;
+    public static final int MAX_ROWS = 1_000;
 
     /** The filter for the items of an {@link AttentionSummary.Group}. The page has no field for it. */
     public static final String CAUSE = "cause";
@@ -25,8 +25,8 @@ public record SectionQuery(Map<String, String> filters, String after, int limit)
 
     public SectionQuery {
         filters = Map.copyOf(filters);
-        if (limit < 1 || limit > MOST_ROWS) {
-            throw new IllegalArgumentException("limit must be from 1 to " + MOST_ROWS + ", was " + limit);
+        if (limit < 1 || limit > MAX_ROWS) {
+            throw new IllegalArgumentException("limit must be from 1 to " + MAX_ROWS + ", was " + limit);
         }
     }
 

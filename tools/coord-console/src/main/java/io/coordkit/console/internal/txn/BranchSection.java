@@ -150,7 +150,7 @@ public final class BranchSection implements Section, StoredValues {
     @Override
     public List<String> gidsNeedingAttention() {
         return admins().stream()
-                .flatMap(admin -> admin.needingAttention(SectionQuery.MOST_ROWS).stream())
+                .flatMap(admin -> admin.needingAttention(SectionQuery.MAX_ROWS).stream())
                 .map(BranchDetails::gid)
                 .toList();
     }

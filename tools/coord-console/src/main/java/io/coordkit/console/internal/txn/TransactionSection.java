@@ -129,7 +129,7 @@ public final class TransactionSection implements Section, StoredValues {
 
     @Override
     public List<String> gidsNeedingAttention() {
-        return list(new SectionQuery(Map.of("state", "attention"), "", SectionQuery.MOST_ROWS)).rows().stream()
+        return list(new SectionQuery(Map.of("state", "attention"), "", SectionQuery.MAX_ROWS)).rows().stream()
                 .map(SectionRow::key)
                 .toList();
     }

@@ -19,11 +19,11 @@ import org.slf4j.LoggerFactory;
 
 /** Checks an operator's request for an action on some items, carries it out, and logs it. */
 final class ActionHandler {
-    static final int MOST_ITEMS = 100;
+    static final int MAX_ITEMS = 100;
     /** Together with the name, it fits into the 200 characters that a lock store keeps. */
-    static final int LONGEST_REASON = 120;
+    static final int MAX_REASON_LENGTH = 120;
 
-    static final int LONGEST_NAME = 60;
+    static final int MAX_NAME_LENGTH = 60;
 
     /** After this time no further item is begun, so that the answer arrives before a proxy gives up. */
     private static final Duration BATCH_TIME = Duration.ofSeconds(5);
@@ -63,9 +63,9 @@ final class ActionHandler {
                 .findFirst()
                 .orElseThrow(() -> new RefusedRequestException(
                         400, "This section has no action '" + LogText.brief(LogText.excerpt(name)) + "'"));
-        String reason = required(body, "reason", LONGEST_REASON);
-        String operator = known != null ? known : required(body, "operator", LONGEST_NAME) + " (unverified)";
-        int most = action.isSafe() ? MOST_ITEMS : 1;
+        String reason = required(body, "reason", MAX_REASON_LENGTH);
+        String operator = known != null ? known : required(body, "operator", MAX_NAME_LENGTH) + " (unverified)";
+        int most = action.isSafe() ? MAX_ITEMS : 1;
         if (!(body.get("items") instanceof List<?> items) || items.isEmpty() || items.size() > most) {
             throw new RefusedRequestException(400, "'items' must be a list of 1 to " + most + " items for this action");
         }

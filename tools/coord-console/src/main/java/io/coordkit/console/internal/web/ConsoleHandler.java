@@ -116,7 +116,7 @@ public final class ConsoleHandler {
     private static Map<String, Object> attention(SectionCalls calls) {
         return calls.call(() -> {
             AttentionSummary attention = calls.section().attention();
-            boolean areFew = attention.count() > 0 && attention.count() <= SectionQuery.MOST_ROWS;
+            boolean areFew = attention.count() > 0 && attention.count() <= SectionQuery.MAX_ROWS;
             List<String> gids = areFew ? calls.section().gidsNeedingAttention() : List.of();
             return JsonViews.attention(attention, gids, calls.section().isDelayed());
         });
@@ -131,7 +131,7 @@ public final class ConsoleHandler {
                 filters.put(filter.name(), value);
             }
         }
-        int limit = parameters.containsKey("many") ? SectionQuery.MOST_ROWS : PAGE_ROWS;
+        int limit = parameters.containsKey("many") ? SectionQuery.MAX_ROWS : PAGE_ROWS;
         SectionQuery query = new SectionQuery(filters, parameters.getOrDefault("after", ""), limit);
         SectionPage page = calls.call(() -> calls.section().list(query));
         return Map.of("rows", JsonViews.rows(calls.section(), page.rows()), "next", page.next());

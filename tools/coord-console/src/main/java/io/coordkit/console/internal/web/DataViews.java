@@ -9,7 +9,7 @@ import java.util.Map;
 /** Answers the requests for the application's own data of one item. No other answer contains that data. */
 final class DataViews {
     /** The page stays quick with so many characters. The download has all of them. */
-    private static final int LONGEST_SHOWN = 20_000;
+    private static final int MAX_SHOWN_LENGTH = 20_000;
 
     private DataViews() {}
 
@@ -44,7 +44,7 @@ final class DataViews {
                 "name", value.name(),
                 "size", value.bytes().size(),
                 "form", shown.form(),
-                "text", text.substring(0, Math.min(text.length(), LONGEST_SHOWN)),
-                "cut", text.length() > LONGEST_SHOWN);
+                "text", text.substring(0, Math.min(text.length(), MAX_SHOWN_LENGTH)),
+                "cut", text.length() > MAX_SHOWN_LENGTH);
     }
 }

@@ -16,7 +16,7 @@ import java.util.Map;
 
 /** Converts sections and rows to what the page reads. Texts lose their passwords, and long ones are cut. */
 final class JsonViews {
-    private static final int LONGEST_TEXT = 2_000;
+    private static final int MAX_TEXT_LENGTH = 2_000;
 
     /** The tab of each section that shares one with others, so that all tabs fit into one row. */
     private static final Map<String, String> TABS = Map.of(
@@ -149,6 +149,6 @@ final class JsonViews {
 
     static String text(String text) {
         String hidden = SecretMasking.hide(text);
-        return hidden.length() <= LONGEST_TEXT ? hidden : hidden.substring(0, LONGEST_TEXT) + "...";
+        return hidden.length() <= MAX_TEXT_LENGTH ? hidden : hidden.substring(0, MAX_TEXT_LENGTH) + "...";
     }
 }

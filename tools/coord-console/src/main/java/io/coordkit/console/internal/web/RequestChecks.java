@@ -12,8 +12,8 @@ import java.util.Map;
  * Refuses requests of other pages, and input beyond the limits. Each method throws a {@link RefusedRequestException}.
  */
 final class RequestChecks {
-    static final int LONGEST_BODY = 256 * 1024;
-    static final int LONGEST_QUERY = 16 * 1024;
+    static final int MAX_BODY_BYTES = 256 * 1024;
+    static final int MAX_QUERY_LENGTH = 16 * 1024;
 
     private RequestChecks() {}
 
@@ -46,8 +46,8 @@ final class RequestChecks {
     }
 
     static Map<String, String> parameters(ConsoleRequest request) {
-        if (request.query().length() > LONGEST_QUERY) {
-            throw new RefusedRequestException(414, "The query must have at most " + LONGEST_QUERY + " characters");
+        if (request.query().length() > MAX_QUERY_LENGTH) {
+            throw new RefusedRequestException(414, "The query must have at most " + MAX_QUERY_LENGTH + " characters");
         }
         Map<String, String> parameters = new HashMap<>();
         try {
@@ -72,9 +72,9 @@ final class RequestChecks {
             throw new RefusedRequestException(415, "The body must not be compressed");
         }
         try {
-            byte[] body = request.body().readNBytes(LONGEST_BODY + 1);
-            if (body.length > LONGEST_BODY) {
-                throw new RefusedRequestException(413, "The body must have at most " + LONGEST_BODY + " bytes");
+            byte[] body = request.body().readNBytes(MAX_BODY_BYTES + 1);
+            if (body.length > MAX_BODY_BYTES) {
+                throw new RefusedRequestException(413, "The body must have at most " + MAX_BODY_BYTES + " bytes");
             }
             return Json.read(body);
         } catch (IOException e) {

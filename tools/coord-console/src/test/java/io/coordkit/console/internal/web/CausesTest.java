@@ -77,7 +77,7 @@ class CausesTest {
         List<String> keys = new ArrayList<>();
         String after = "";
         do {
-            SectionPage page = section.list(new SectionQuery(group.filters(), after, SectionQuery.MOST_ROWS));
+            SectionPage page = section.list(new SectionQuery(group.filters(), after, SectionQuery.MAX_ROWS));
             page.rows().stream().map(SectionRow::key).forEach(keys::add);
             after = page.next();
         } while (!after.isEmpty());

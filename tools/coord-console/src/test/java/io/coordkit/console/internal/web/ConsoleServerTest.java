@@ -165,10 +165,10 @@ class ConsoleServerTest {
     void incompleteOrExcessiveRequests_areRefused() throws IOException {
         for (String body : List.of(
                 order("resend", " ", ITEM),
-                order("resend", "x".repeat(ActionHandler.LONGEST_REASON + 1), ITEM),
+                order("resend", "x".repeat(ActionHandler.MAX_REASON_LENGTH + 1), ITEM),
                 order("resend", "why"),
                 order("resend", "why", ITEM, "{\"key\": \"p2\"}"),
-                order("resend", "why", String.join(",", Collections.nCopies(ActionHandler.MOST_ITEMS + 1, ITEM))),
+                order("resend", "why", String.join(",", Collections.nCopies(ActionHandler.MAX_ITEMS + 1, ITEM))),
                 order("drop", "not safe for many", ITEM, ITEM),
                 order("unknown", "why", ITEM),
                 RESEND.replace("Ada", ""),
@@ -178,8 +178,8 @@ class ConsoleServerTest {
                 "")) {
             assertRefused(400, send("POST", ACT, body));
         }
-        assertRefused(413, send("POST", ACT, RESEND + " ".repeat(RequestChecks.LONGEST_BODY)));
-        assertRefused(414, send("GET", ROWS + "&after=" + "x".repeat(RequestChecks.LONGEST_QUERY), ""));
+        assertRefused(413, send("POST", ACT, RESEND + " ".repeat(RequestChecks.MAX_BODY_BYTES)));
+        assertRefused(414, send("GET", ROWS + "&after=" + "x".repeat(RequestChecks.MAX_QUERY_LENGTH), ""));
     }
 
     @ParameterizedTest

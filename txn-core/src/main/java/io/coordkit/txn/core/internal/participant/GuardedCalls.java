@@ -32,7 +32,7 @@ public final class GuardedCalls {
      * A longer lock timeout of the database causes a warning, because coordinators wait only 5 s for an answer by
      * default.
      */
-    private static final int LONGEST_LOCK_WAIT_SECONDS = 5;
+    private static final int MAX_LOCK_WAIT_SECONDS = 5;
 
     private final BranchTurns turns;
 
@@ -56,7 +56,7 @@ public final class GuardedCalls {
 
     /** Returns the text of that warning; empty if the wait is short. */
     public static Optional<String> ifLong(Dialect.LockWait wait) {
-        if (wait.seconds() > 0 && wait.seconds() <= LONGEST_LOCK_WAIT_SECONDS) {
+        if (wait.seconds() > 0 && wait.seconds() <= MAX_LOCK_WAIT_SECONDS) {
             return Optional.empty();
         }
         return Optional.of(

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /** One attempt to commit the application's local work together with the decision. Not thread-safe. */
 public final class LocalWorkAttempt implements UserCodeRunner.Work<TxnRecord> {
     /** The server rolls the writes back after this time without a statement, in case this machine has died. */
-    private static final Duration LONGEST_SILENCE = Duration.ofMinutes(1);
+    private static final Duration MAX_SILENCE = Duration.ofMinutes(1);
 
     private final LogDatabase database;
     private final LogTable table;
@@ -94,7 +94,7 @@ public final class LocalWorkAttempt implements UserCodeRunner.Work<TxnRecord> {
 
     @Override
     public StatementSetting setting() {
-        return table.dialect().limitSilence(LONGEST_SILENCE);
+        return table.dialect().limitSilence(MAX_SILENCE);
     }
 
     @Override

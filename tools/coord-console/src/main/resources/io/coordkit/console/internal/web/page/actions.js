@@ -4,7 +4,7 @@ import {button, byId, element, fill} from './dom.js';
 import {count, text} from './values.js';
 
 const BATCH = 50;
-const MOST_ROWS = 10000;
+const MAX_ROWS = 10000;
 const NAMES_SHOWN = 5;
 const PROBLEMS_SHOWN = 20;
 const RESULT = ["The call's result", 'Use the format of its codec. Leave it empty if the call has no result.'];
@@ -50,7 +50,7 @@ export async function askForAll(section, action, query) {
       }
       page.rows.filter(row => row.actions.includes(action.name)).forEach(row => rows.set(row.key, row));
       after = page.next;
-    } while (after && rows.size < MOST_ROWS);
+    } while (after && rows.size < MAX_ROWS);
     offer(order, [...rows.values()]);
     if (after) {
       say('More may match. Repeat the action for the others.');
