@@ -33,7 +33,7 @@ public final class Assembly {
     private final KitShutdown shutdown;
     private final CompletableFuture<Boolean> started = new CompletableFuture<>();
     private final AtomicBoolean isClosing = new AtomicBoolean();
-    private volatile Runnable releaseSpares = () -> {};
+    private volatile Runnable releaseReserved = () -> {};
 
     /** @param given parts that the application has opened, and closes */
     public Assembly(ServiceDescription service, Map<PartKey<?>, AutoCloseable> given) {
@@ -61,7 +61,7 @@ public final class Assembly {
             // Generators get ready in parallel, so all of them begin before the first wait.
             described.stream().filter(key -> key.type() == IdGenerator.class).forEach(parts::open);
             described.forEach(this::finishStart);
-            keepSpares();
+            reserveConnections();
             started.complete(true);
             parts.opened().forEach(Assembly::beginWork);
         } catch (Throwable e) {
@@ -71,13 +71,13 @@ public final class Assembly {
     }
 
     /** After the described parts, which have the first choice on a small pool. */
-    private void keepSpares() {
+    private void reserveConnections() {
         DataSource pool = service.database;
         if (pool != null) {
             PartContext context = opener.settings().context();
             ServiceLoader.load(PoolReserve.class)
                     .findFirst()
-                    .ifPresent(reserve -> releaseSpares = reserve.keep(pool, context));
+                    .ifPresent(reserve -> releaseReserved = reserve.keep(pool, context));
         }
     }
 
@@ -137,7 +137,7 @@ public final class Assembly {
     public void close() {
         if (isClosing.compareAndSet(false, true)) {
             started.cancel(false);
-            shutdown.run(() -> releaseSpares.run()); // read last, because a startup may still be running
+            shutdown.run(() -> releaseReserved.run()); // read last, because a startup may still be running
         }
     }
 }

@@ -50,13 +50,13 @@ public final class BudgetShare {
         return new BudgetShare(true, false);
     }
 
-    boolean callsOutside() {
+    boolean callsExternalService() {
         return samplesOutside >= SAMPLES_FOR_OUTSIDE;
     }
 
     /** The number of permits that this kind uses. */
     int used(BudgetLimits limits) {
-        return holding + (callsOutside() ? 0 : Math.min(unseen, limits.perKind()));
+        return holding + (callsExternalService() ? 0 : Math.min(unseen, limits.perKind()));
     }
 
     /**

@@ -163,13 +163,13 @@ public final class ConnectionBudget {
         }
         long now = System.nanoTime();
         int coming = (int) running.stream()
-                .filter(each -> each.mayStillBorrow(now) && (each.isHolding || !each.share.callsOutside()))
+                .filter(each -> each.mayStillBorrow(now) && (each.isHolding || !each.share.callsExternalService()))
                 .count();
         return Math.max(certain, Math.min(possible, load.inUse() - load.kept() + coming));
     }
 
     private boolean mayStart(BudgetPermit permit, int used, BudgetLimits limits) {
-        if (!permit.isHolding && permit.share.callsOutside()) {
+        if (!permit.isHolding && permit.share.callsExternalService()) {
             return true;
         }
         boolean isNested = permit.depth > 0;
@@ -210,7 +210,7 @@ public final class ConnectionBudget {
                 && !permit.share.nests
                 && !permit.share.takesLocks
                 && running.stream()
-                        .filter(each -> each.isHolding || !each.share.callsOutside())
+                        .filter(each -> each.isHolding || !each.share.callsExternalService())
                         .allMatch(each -> each.isStalled(now) && !each.share.nests);
     }
 
@@ -251,7 +251,7 @@ public final class ConnectionBudget {
             BudgetShare share = permit.share;
             BudgetLimits limits = limits();
             boolean hasCounted =
-                    remove(permit) && !share.callsOutside() && share.holding + share.unseen < limits.perKind();
+                    remove(permit) && !share.callsExternalService() && share.holding + share.unseen < limits.perKind();
             boolean isExpected = permit.mayStillBorrow(System.nanoTime());
             permit.isHolding = true;
             if (hasCounted && (isExpected || mayStart(permit, used(pool, limits), limits))) {

@@ -21,7 +21,7 @@ public final class ServiceFiles {
             "io.coordkit.id.sql.SqlRangeProvider",
             "io.coordkit.id.sql.SqlWorkerLeaseProvider",
             "io.coordkit.id.zookeeper.ZooKeeperWorkerLeaseProvider",
-            "io.coordkit.jdbc.internal.KitSpares",
+            "io.coordkit.jdbc.internal.ReservedConnectionKeeper",
             "io.coordkit.kafka.internal.KafkaDestinationProvider",
             "io.coordkit.lock.etcd.EtcdLockProvider",
             "io.coordkit.lock.memory.MemoryLockProvider",

@@ -94,8 +94,8 @@ public interface ApplicationFramework {
      *
      * @param otherThread runs its argument, and waits for it for a limited time
      */
-    default <T> T awaitOwnWrites(Supplier<T> ownWrites, Function<Supplier<T>, T> otherThread) {
-        return otherThread.apply(ownWrites);
+    default <T> T awaitOwnWrites(Supplier<T> localWork, Function<Supplier<T>, T> otherThread) {
+        return otherThread.apply(localWork);
     }
 
     /** Runs a new transaction on the data source, so that the framework's data access joins it. */

@@ -33,8 +33,8 @@ public enum Runbook {
     }
 
     /** Returns the entry for a branch of a TCC participant that needs attention. */
-    public static Runbook ofBranch(boolean isOutside) {
-        return isOutside ? OUTSIDE_BRANCH : BRANCH;
+    public static Runbook ofBranch(boolean isExternal) {
+        return isExternal ? OUTSIDE_BRANCH : BRANCH;
     }
 
     /** Returns the sentence that points to this entry, without a full stop. */

@@ -32,8 +32,8 @@ public final class TxnCommands {
     }
 
     /** Returns a command for one branch at its participant. The verb is one such as {@code show} or {@code stop}. */
-    public static String branch(boolean isOutside, String verb, String id, String... options) {
-        return command((isOutside ? "outside " : "reservation ") + verb, id, options);
+    public static String branch(boolean isExternal, String verb, String id, String... options) {
+        return command((isExternal ? "outside " : "reservation ") + verb, id, options);
     }
 
     /** Returns a command for one saga. The verb is one such as {@code show} or {@code retry}. */

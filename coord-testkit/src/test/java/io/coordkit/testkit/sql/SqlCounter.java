@@ -7,7 +7,7 @@ import static io.coordkit.testkit.sql.CounterFault.S1_STAYS_READ_ONLY;
 import static io.coordkit.testkit.sql.CounterFault.S2_CHANGES_A_SETTING_OF_THE_SESSION;
 import static io.coordkit.testkit.sql.CounterFault.S2_DOES_NOT_REPEAT_AFTER_A_CONFLICT;
 import static io.coordkit.testkit.sql.CounterFault.S3_FINDS_ITS_ROW_BY_CTID;
-import static io.coordkit.testkit.sql.CounterFault.S3_KEEPS_NO_SPARE_CONNECTION;
+import static io.coordkit.testkit.sql.CounterFault.S3_KEEPS_NO_RESERVED_CONNECTION;
 
 import com.zaxxer.hikari.HikariDataSource;
 import java.sql.Connection;
@@ -21,14 +21,14 @@ final class SqlCounter implements AutoCloseable {
 
     private final DataSource pool;
     private final CounterFault fault;
-    private final @Nullable Connection spare;
+    private final @Nullable Connection reserved;
     private final String table;
 
     SqlCounter(DataSource pool, CounterFault fault) {
         this.pool = pool;
         this.fault = fault;
         try {
-            spare = pool instanceof HikariDataSource && fault != S3_KEEPS_NO_SPARE_CONNECTION
+            reserved = pool instanceof HikariDataSource && fault != S3_KEEPS_NO_RESERVED_CONNECTION
                     ? pool.getConnection()
                     : null;
         } catch (SQLException e) {
@@ -58,8 +58,8 @@ final class SqlCounter implements AutoCloseable {
     private String run(String statement, String query) {
         while (true) {
             try {
-                if (spare != null) {
-                    return inTransaction(spare, statement, query);
+                if (reserved != null) {
+                    return inTransaction(reserved, statement, query);
                 }
                 try (Connection borrowed = pool.getConnection()) {
                     return inTransaction(borrowed, statement, query);
@@ -95,8 +95,8 @@ final class SqlCounter implements AutoCloseable {
 
     @Override
     public void close() throws SQLException {
-        if (spare != null) {
-            spare.close();
+        if (reserved != null) {
+            reserved.close();
         }
     }
 }

@@ -71,8 +71,8 @@ final class DelayedClaims {
     /** Without this line, the start of the application looks like a hang. */
     private void explainLongWait() {
         lease.requireUsable();
-        IssueWindow window = positions.window();
-        Duration wait = Duration.ofNanos(window.nanosUntil(neededUnit(window, 0), ticker.getAsLong()));
+        SnowflakeClock clock = positions.clock();
+        Duration wait = Duration.ofNanos(clock.nanosUntil(neededUnit(clock, 0), ticker.getAsLong()));
         if (wait.compareTo(layout.unit().plusSeconds(1)) > 0) {
             log.info(
                     "IDs '{}': the first ID waits {} s, until no earlier owner of worker ID {} can issue IDs any more."
@@ -120,11 +120,11 @@ final class DelayedClaims {
 
     /** Throws an {@link IdUnavailableException} if the time of the next id is not reserved. Does not wait. */
     void requireReservedTime() {
-        IssueWindow window = positions.window();
-        long needed = neededUnit(window, 0);
+        SnowflakeClock clock = positions.clock();
+        long needed = neededUnit(clock, 0);
         requireInLayout(needed);
-        if (needed > window.lastUnit()) {
-            throw windowEnded(window, "is not renewed yet. Restore the worker store, and check its clock", null);
+        if (needed > clock.lastUnit()) {
+            throw windowEnded(clock, "is not renewed yet. Restore the worker store, and check its clock", null);
         }
     }
 
@@ -141,18 +141,18 @@ final class DelayedClaims {
         }
     }
 
-    private IdUnavailableException windowEnded(IssueWindow window, String why, @Nullable Throwable cause) {
+    private IdUnavailableException windowEnded(SnowflakeClock clock, String why, @Nullable Throwable cause) {
         return new IdUnavailableException(
                 tag,
-                "the window reserved for worker number " + worker + " ended at " + options.timeOf(window.lastUnit())
+                "the window reserved for worker number " + worker + " ended at " + options.timeOf(clock.lastUnit())
                         + ", and " + why,
                 cause);
     }
 
     /** The time unit of the next id. */
-    private long neededUnit(IssueWindow window, long above) {
-        long next = Math.max(Math.max(positions.last(), above), window.floor()) + 1;
-        return Math.max(layout.units(next), window.units(ticker.getAsLong()));
+    private long neededUnit(SnowflakeClock clock, long above) {
+        long next = Math.max(Math.max(positions.last(), above), clock.floor()) + 1;
+        return Math.max(layout.units(next), clock.units(ticker.getAsLong()));
     }
 
     /** Holds when the time in a claimed position has begun. */
@@ -195,7 +195,7 @@ final class DelayedClaims {
             this.queue = queue;
             this.renewalWithin = renewalWithin;
             this.failuresIgnoredFor = failuresIgnoredFor;
-            this.goal = neededUnit(positions.window(), above);
+            this.goal = neededUnit(positions.clock(), above);
         }
 
         @Override
@@ -205,21 +205,21 @@ final class DelayedClaims {
             if (positions.isAvailable(above)) {
                 return 0;
             }
-            IssueWindow window = positions.window();
-            long needed = neededUnit(window, above);
+            SnowflakeClock clock = positions.clock();
+            long needed = neededUnit(clock, above);
             requireInLayout(needed);
-            if (needed <= window.lastUnit()) {
+            if (needed <= clock.lastUnit()) {
                 // When this time has come, other callers may have claimed the position first. This caller then waits
                 // again, and its maximum wait begins again.
-                return window.nanosUntil(goal - queue, ticker.getAsLong());
+                return clock.nanosUntil(goal - queue, ticker.getAsLong());
             }
             long waited = ticker.getAsLong() - started;
             IdUnavailableException failure = lease.renewalFailure();
             if (failure != null && waited >= failuresIgnoredFor.toNanos()) {
-                throw windowEnded(window, "the latest renewal failed: " + failure.getMessage(), failure);
+                throw windowEnded(clock, "the latest renewal failed: " + failure.getMessage(), failure);
             }
             if (waited > renewalWithin.toNanos()) {
-                throw windowEnded(window, "no renewal came within " + LogText.duration(renewalWithin), null);
+                throw windowEnded(clock, "no renewal came within " + LogText.duration(renewalWithin), null);
             }
             return RECHECK_NANOS;
         }
@@ -238,8 +238,8 @@ final class DelayedClaims {
         }
 
         private boolean needsRenewal() {
-            IssueWindow window = positions.window();
-            return neededUnit(window, above) > window.lastUnit();
+            SnowflakeClock clock = positions.clock();
+            return neededUnit(clock, above) > clock.lastUnit();
         }
     }
 }

@@ -89,7 +89,7 @@ final class FixedWorkerPositions {
         if (entries.size() >= sweepAt) {
             sweep();
         }
-        IssueWindow first = IssueWindow.of(window, options, ticker.getAsLong());
+        SnowflakeClock first = SnowflakeClock.of(window, options, ticker.getAsLong());
         long before = options.unitsAt(dropped.getOrDefault(clock, Instant.EPOCH));
         return register(number, options, new IdPositions(first, options, ticker, clock, before));
     }

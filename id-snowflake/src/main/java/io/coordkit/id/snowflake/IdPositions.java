@@ -46,7 +46,7 @@ final class IdPositions {
      */
     private volatile long backlogEnd;
 
-    private volatile IssueWindow window;
+    private volatile SnowflakeClock clock;
 
     private final SnowflakeOptions options;
     private final SnowflakeLayout layout;
@@ -59,7 +59,7 @@ final class IdPositions {
     /**
      * Creates the positions of a worker number that is leased from a store. Call {@link #renewed} after each renewal.
      */
-    IdPositions(IssueWindow first, SnowflakeOptions options, LongSupplier ticker) {
+    IdPositions(SnowflakeClock first, SnowflakeOptions options, LongSupplier ticker) {
         this(first, options, ticker, null);
     }
 
@@ -68,16 +68,16 @@ final class IdPositions {
      *
      * @param used the latest time unit in which ids may have been issued
      */
-    IdPositions(IssueWindow first, SnowflakeOptions options, LongSupplier ticker, InstantSource wallClock, long used) {
+    IdPositions(SnowflakeClock first, SnowflakeOptions options, LongSupplier ticker, InstantSource wallClock, long used) {
         this(first.onWallClock(used), options, ticker, wallClock);
-        if (window.borrow() > 0) {
+        if (clock.borrow() > 0) {
             last.set(layout.endOf(used));
         }
     }
 
     private IdPositions(
-            IssueWindow first, SnowflakeOptions options, LongSupplier ticker, @Nullable InstantSource wallClock) {
-        this.window = first;
+            SnowflakeClock first, SnowflakeOptions options, LongSupplier ticker, @Nullable InstantSource wallClock) {
+        this.clock = first;
         this.options = options;
         this.layout = options.layout();
         this.ticker = ticker;
@@ -91,8 +91,8 @@ final class IdPositions {
         return Math.max(1, time.toMillis() / layout.unit().toMillis());
     }
 
-    IssueWindow window() {
-        return window;
+    SnowflakeClock clock() {
+        return clock;
     }
 
     /** The last claimed position, or 0. */
@@ -116,7 +116,7 @@ final class IdPositions {
      * @param before the ticker's value before the renewal
      */
     void renewed(WorkerWindow next, long before) {
-        window = window.renewed(next, options, before, ticker.getAsLong(), layout.units(last.get()));
+        clock = clock.renewed(next, options, before, ticker.getAsLong(), layout.units(last.get()));
     }
 
     /**
@@ -124,11 +124,11 @@ final class IdPositions {
      * result of each is valid.
      */
     void followWallClock() {
-        IssueWindow current = window;
+        SnowflakeClock current = clock;
         long before = ticker.getAsLong();
         if (wallClock != null && !current.isFresh(before)) {
             Instant wall = wallClock.instant();
-            window = current.following(wall, options, before, ticker.getAsLong(), layout.units(last.get()));
+            clock = current.following(wall, options, before, ticker.getAsLong(), layout.units(last.get()));
         }
     }
 
@@ -140,7 +140,7 @@ final class IdPositions {
      */
     long claim(int wanted, long above) {
         while (true) {
-            IssueWindow current = window;
+            SnowflakeClock current = clock;
             long issued = last.get();
             long first = next(issued, above, current, 0);
             if (first == NONE || last.compareAndSet(issued, layout.lastOf(first, wanted))) {
@@ -155,7 +155,7 @@ final class IdPositions {
      */
     long claimAhead(int wanted, long above) {
         while (true) {
-            IssueWindow current = window;
+            SnowflakeClock current = clock;
             long issued = last.get();
             long first = next(issued, above, current, 0);
             if (first == NONE) {
@@ -179,13 +179,13 @@ final class IdPositions {
 
     /** Whether a position greater than {@code above} is available now. */
     boolean isAvailable(long above) {
-        return next(last.get(), above, window, 0) != NONE;
+        return next(last.get(), above, clock, 0) != NONE;
     }
 
     /** Nanoseconds until an id with a claimed position may be issued; zero or less if it may be issued now. */
     long nanosUntil(long position) {
         long unit = layout.units(position);
-        return unit > queuedUnit.get() ? 0 : window.nanosUntil(unit, ticker.getAsLong());
+        return unit > queuedUnit.get() ? 0 : clock.nanosUntil(unit, ticker.getAsLong());
     }
 
     /**
@@ -193,12 +193,12 @@ final class IdPositions {
      * have passed since.
      */
     void recordWait() {
-        backlogEnd = window.units(ticker.getAsLong());
+        backlogEnd = clock.units(ticker.getAsLong());
     }
 
     /** The number of time units ahead of the clock in which positions greater than {@code above} can be claimed. */
     long queueAbove(long above) {
-        return Math.max(above, window.floor()) > last.get() ? 0 : queueUnits;
+        return Math.max(above, clock.floor()) > last.get() ? 0 : queueUnits;
     }
 
     /**
@@ -210,7 +210,7 @@ final class IdPositions {
      * @param above a position that the user of the generator has chosen; the result is greater
      * @param ahead how many time units ahead of the clock the result may be; 0 if it must be usable at once
      */
-    private long next(long issued, long above, IssueWindow current, long ahead) {
+    private long next(long issued, long above, SnowflakeClock current, long ahead) {
         long ticks = ticker.getAsLong();
         if (!current.isFresh(ticks)) {
             return NONE;

@@ -27,31 +27,31 @@ final class LeaseRenewer implements Heartbeat.Lease {
     private final CoordObserver observer;
     private volatile Runnable leaveHeartbeat = () -> {};
     private volatile boolean closed;
-    private volatile WorkerNumber number;
+    private volatile WorkerId workerId;
 
     LeaseRenewer(
             String tag,
             WorkerLeaseSource source,
             SnowflakeOptions options,
             CoordObserver observer,
-            WorkerNumber first) {
+            WorkerId first) {
         this.tag = tag;
         this.source = source;
         this.options = options;
         this.observer = observer;
-        this.number = first;
+        this.workerId = first;
     }
 
     void start(Heartbeat heartbeat) {
-        if (!number.lease().window().isEndless()) {
+        if (!workerId.lease().window().isEndless()) {
             heartbeat.add(this);
             leaveHeartbeat = () -> heartbeat.remove(this);
         }
     }
 
     /** The generator's present number. A lost one stays here until it has a successor. */
-    WorkerNumber number() {
-        return number;
+    WorkerId workerId() {
+        return workerId;
     }
 
     @Override
@@ -60,13 +60,13 @@ final class LeaseRenewer implements Heartbeat.Lease {
     }
 
     private boolean isWell() {
-        return !number.isLost() && number.renewalFailure() == null;
+        return !workerId.isLost() && workerId.renewalFailure() == null;
     }
 
     /** Renews the lease once, or tries once to replace a lost one. */
     @Override
     public boolean renew() {
-        WorkerNumber present = number;
+        WorkerId present = workerId;
         try {
             if (!present.isLost()) {
                 extend(present);
@@ -81,7 +81,7 @@ final class LeaseRenewer implements Heartbeat.Lease {
         return isWell();
     }
 
-    private void extend(WorkerNumber present) {
+    private void extend(WorkerId present) {
         try {
             WorkerWindow renewed = present.renew();
             observer.on(new CoordEvent.WorkerLeaseRenewed(tag, present.worker(), renewed.until()));
@@ -94,7 +94,7 @@ final class LeaseRenewer implements Heartbeat.Lease {
         }
     }
 
-    private void replace(WorkerNumber lost) {
+    private void replace(WorkerId lost) {
         WorkerLease lease = source.acquire(tag, options.layout().workers(), options.window());
         if (lease.equals(lost.lease())) {
             throw new IdUnavailableException(
@@ -113,11 +113,11 @@ final class LeaseRenewer implements Heartbeat.Lease {
         }
     }
 
-    private synchronized boolean switchUnlessClosed(WorkerNumber successor) {
+    private synchronized boolean switchUnlessClosed(WorkerId successor) {
         if (closed) {
             return false;
         }
-        number = successor;
+        workerId = successor;
         return true;
     }
 
@@ -129,7 +129,7 @@ final class LeaseRenewer implements Heartbeat.Lease {
                 lease.window().from()));
     }
 
-    private void failed(WorkerNumber present, IdUnavailableException e) {
+    private void failed(WorkerId present, IdUnavailableException e) {
         present.renewalFailed(e);
         log.warn(
                 "Worker number {} could not be {} and is tried again: {}",
@@ -140,14 +140,14 @@ final class LeaseRenewer implements Heartbeat.Lease {
     }
 
     /** Stops the renewals, and returns the number that the generator ends with. */
-    private synchronized WorkerNumber stop() {
+    private synchronized WorkerId stop() {
         closed = true;
-        return number;
+        return workerId;
     }
 
     /** Ends the generator's ids, and releases its worker number. */
     void close() {
-        WorkerNumber last = stop();
+        WorkerId last = stop();
         leaveHeartbeat.run();
         Instant lastUsed = last.close();
         if (last.isLost()) {

@@ -168,7 +168,7 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
                         + source.guarantees().source() + "', because only a worker store reserves times; was "
                         + options.borrow());
             }
-            WorkerNumber first = new WorkerNumber(tag, lease, options, ticker, clockWait);
+            WorkerId first = new WorkerId(tag, lease, options, ticker, clockWait);
             LeaseRenewer renewer = new LeaseRenewer(tag, source, options, observer, first);
             renewer.reportAcquired(lease);
             return new SnowflakeIds(tag, source, options, renewer, onClose);
@@ -181,7 +181,7 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
     @Override
     public void awaitReady() {
         try {
-            renewer.number().awaitFirst();
+            renewer.workerId().awaitFirst();
         } catch (IdUnavailableException e) {
             close();
             throw e;
@@ -191,7 +191,7 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
     /** Renews the lease once, or replaces a lost one. Returns whether the generator has a worker number now. */
     boolean renew() {
         renewer.renew();
-        return !renewer.number().isLost();
+        return !renewer.workerId().isLost();
     }
 
     @Override
@@ -204,7 +204,7 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
      * leased number changes after it was lost. {@link #inspect} tells the number in a given id.
      */
     public int worker() {
-        return renewer.number().worker();
+        return renewer.workerId().worker();
     }
 
     /** The options of this generator. */
@@ -252,18 +252,18 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
     }
 
     private long nextAbove(long position) {
-        WorkerNumber number = renewer.number();
-        return layout.id(number.claim(1, position), number.worker());
+        WorkerId workerId = renewer.workerId();
+        return layout.id(workerId.claim(1, position), workerId.worker());
     }
 
     @Override
     public void fill(long[] ids) {
-        WorkerNumber number = renewer.number();
-        int worker = number.worker();
+        WorkerId workerId = renewer.workerId();
+        int worker = workerId.worker();
         int filled = 0;
         while (filled < ids.length) {
             int wanted = ids.length - filled;
-            long first = number.claim(wanted, 0);
+            long first = workerId.claim(wanted, 0);
             long last = layout.lastOf(first, wanted);
             for (long position = first; position <= last; position++) {
                 ids[filled++] = layout.id(position, worker);

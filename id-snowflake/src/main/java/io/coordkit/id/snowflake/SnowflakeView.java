@@ -32,13 +32,13 @@ record SnowflakeView(
 
     @Override
     public OptionalInt worker() {
-        return renewer.stream().mapToInt(running -> running.number().worker()).findAny();
+        return renewer.stream().mapToInt(running -> running.workerId().worker()).findAny();
     }
 
     @Override
     public List<String> problems() {
         return renewer
-                .flatMap(running -> running.number().problem())
+                .flatMap(running -> running.workerId().problem())
                 .map(text -> text + ". " + Runbook.IDS.see())
                 .stream()
                 .toList();
@@ -46,7 +46,7 @@ record SnowflakeView(
 
     @Override
     public boolean recoversWithStore() {
-        return renewer.filter(running -> running.number().needsRestart()).isEmpty();
+        return renewer.filter(running -> running.workerId().needsRestart()).isEmpty();
     }
 
     @Override

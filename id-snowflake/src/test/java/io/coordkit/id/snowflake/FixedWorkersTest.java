@@ -20,7 +20,7 @@ class FixedWorkersTest {
 
     @ParameterizedTest
     @CsvSource({"order-0, 0", "order-service-17, 17", "web-5.web.default.svc.cluster.local, 5"})
-    void ordinalOfAPod_isItsWorkerNumber(String hostName, int worker) {
+    void ordinalOfAPod_isItsWorkerId(String hostName, int worker) {
         try (SnowflakeIds ids = SnowflakeIds.leased(
                 "order", WorkerLeases.ordinal(hostName), SnowflakeOptions.DEFAULTS, CoordObserver.NONE)) {
             assertThat(ids.inspect(ids.next()).machine()).isEqualTo(worker);

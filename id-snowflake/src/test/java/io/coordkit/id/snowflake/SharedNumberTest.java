@@ -155,7 +155,7 @@ class SharedNumberTest {
         time.wall = latest.minus(Duration.ofHours(1));
 
         IdPositions later = use(numbers, "tag-0");
-        assertThat(later.window().borrow()).isBetween(3_590_000L, 3_600_000L);
+        assertThat(later.clock().borrow()).isBetween(3_590_000L, 3_600_000L);
     }
 
     private IdPositions use(FixedWorkerPositions numbers, String tag) {

@@ -138,7 +138,7 @@ class CallerEntitiesTest {
                 .executeWithoutResult(status -> work.run());
     }
 
-    private static void ownWrites(Runnable work) {
+    private static void localWork(Runnable work) {
         run(Duration.ofMinutes(1), work).orElseThrow();
     }
 
@@ -267,7 +267,7 @@ class CallerEntitiesTest {
         String expected = storedAfterReceipt();
         loadNewOrder();
 
-        ownWrites(() -> write(write));
+        localWork(() -> write(write));
 
         assertThat(storedAfterReceipt()).isEqualTo(expected).isNotEqualTo("new sent [web] [cup1, tea1]");
         assertThat(request.contains(order)).isEqualTo(write != Write.DELETE);
@@ -278,7 +278,7 @@ class CallerEntitiesTest {
     @EnumSource
     void abort_storesNothing_asTransactionalDoes(Write write) {
         for (Consumer<Runnable> way :
-                List.<Consumer<Runnable>>of(CallerEntitiesTest::transactional, CallerEntitiesTest::ownWrites)) {
+                List.<Consumer<Runnable>>of(CallerEntitiesTest::transactional, CallerEntitiesTest::localWork)) {
             loadNewOrder();
             assertThat(catchThrowable(() -> way.accept(() -> {
                         write(write);
@@ -296,7 +296,7 @@ class CallerEntitiesTest {
         order.state = wasChanged ? "seen" : order.state;
         AtomicInteger runs = new AtomicInteger();
 
-        ownWrites(() -> {
+        localWork(() -> {
             order.line("tea").pieces += 5;
             order.add("pot");
             entities.merge(order);
@@ -310,7 +310,7 @@ class CallerEntitiesTest {
 
     @Test
     void changedCopy_doesNotOverwriteWhatSqlHasStored() {
-        ownWrites(() -> {
+        localWork(() -> {
             updateOrder("state = 'paid'");
             order.receipt = "printed";
         });
@@ -321,7 +321,7 @@ class CallerEntitiesTest {
 
     @Test
     void propertyThatChangedInTheRowToo_takesTheRowsValue_withAWarning() {
-        ownWrites(() -> {
+        localWork(() -> {
             updateOrder("receipt = 'due'");
             order.receipt = "printed";
         });
@@ -334,7 +334,7 @@ class CallerEntitiesTest {
     void mirroredCounts_doNotOverwriteOtherWriters() {
         updateOrder("views = views + 10, grams = grams + 10");
 
-        ownWrites(() -> {
+        localWork(() -> {
             updateOrder("views = views + 1, grams = grams + 1");
             order.views++;
             order.parcel.grams++;
@@ -352,7 +352,7 @@ class CallerEntitiesTest {
             order.json = new Order.JsonNote();
         });
 
-        ownWrites(() -> {
+        localWork(() -> {
             updateOrder("views = views + 11, state = 'cancelled'");
             order.views++;
             order.receipt = "printed";
@@ -364,7 +364,7 @@ class CallerEntitiesTest {
 
     @Test
     void changesOfOtherColumns_stayBesideAMirroredCount() {
-        ownWrites(() -> {
+        localWork(() -> {
             updateOrder("grams = grams + 11");
             order.parcel.grams++;
             order.parcel.label = "express";
@@ -383,7 +383,7 @@ class CallerEntitiesTest {
         Order.Courier second = new Order.Courier();
         transactional(() -> List.of(first, second).forEach(entities::persist));
 
-        ownWrites(() -> {
+        localWork(() -> {
             updateOrder("courier_id = " + first.id);
             order.courier = second;
         });
@@ -403,7 +403,7 @@ class CallerEntitiesTest {
         Order.Payment expected = new Order.Payment();
         expected.take();
 
-        ownWrites(payment::take);
+        localWork(payment::take);
 
         assertThat(stored(payment)).isEqualTo(expected.values());
         assertThat(warnings.texts()).isEmpty();
@@ -422,7 +422,7 @@ class CallerEntitiesTest {
                 + " changed = DATEADD(MICROSECOND, 1, changed)");
         List<Object> row = stored(payment);
 
-        ownWrites(payment::take);
+        localWork(payment::take);
 
         assertThat(stored(payment)).isEqualTo(row);
     }
@@ -440,7 +440,7 @@ class CallerEntitiesTest {
         Order.Line tea = order.line("tea");
         String add = "UPDATE line SET pieces = pieces + 5, version = version + ? WHERE id = ?";
 
-        ownWrites(() -> {
+        localWork(() -> {
             new JdbcTemplate(pool).update(add, raisesVersion ? 1 : 0, tea.id);
             tea.pieces += 5;
             tea.sku = "mate";
@@ -483,7 +483,7 @@ class CallerEntitiesTest {
                         "UPDATE courier SET tours = 5",
                         "UPDATE shelf SET available = 5");
 
-        ownWrites(() -> {
+        localWork(() -> {
             switch (lock) {
                 case VERSION -> {
                     tea.pieces--;
@@ -509,7 +509,7 @@ class CallerEntitiesTest {
         new JdbcTemplate(pool).update("UPDATE line SET sku = 'mug', version = version + 1 WHERE sku = 'cup'");
         new JdbcTemplate(pool).update("UPDATE courier SET tours = tours + 1");
 
-        ownWrites(hasVersion ? () -> order.line("cup").pieces++ : () -> courier.parcels++);
+        localWork(hasVersion ? () -> order.line("cup").pieces++ : () -> courier.parcels++);
 
         assertThat(catchThrowable(() -> storedAfterFlush("state"))).hasStackTraceContaining("OptimisticLock");
     }
@@ -520,7 +520,7 @@ class CallerEntitiesTest {
         order = find();
         assertThat(order.invoice).isNull();
 
-        ownWrites(() -> find().bill());
+        localWork(() -> find().bill());
 
         assertThat(order.invoice).isNotNull();
     }
@@ -531,7 +531,7 @@ class CallerEntitiesTest {
         order = find();
         order.state = "seen";
 
-        assertThat(catchThrowable(() -> ownWrites(() -> {
+        assertThat(catchThrowable(() -> localWork(() -> {
                     order.views = 5;
                     order.bill();
                     throw new IllegalStateException("no paper");
@@ -547,7 +547,7 @@ class CallerEntitiesTest {
         request.clear();
         Order reference = request.getReference(Order.class, order.id);
 
-        ownWrites(this::pay);
+        localWork(this::pay);
 
         assertThat(reference).hasToString("paid none [web] [cup0, tea0]");
         assertThat(warnings.texts()).isEmpty();
@@ -555,7 +555,7 @@ class CallerEntitiesTest {
 
     @Test
     void changedCopy_staysAttached_ifSqlHidesItsRow() {
-        ownWrites(() -> {
+        localWork(() -> {
             updateOrder("state = 'cancelled'");
             order.state = "cancelled";
         });
@@ -586,7 +586,7 @@ class CallerEntitiesTest {
 
     @Test
     void changeAfterTheMerge_staysForTheRequestToSave() {
-        ownWrites(() -> {
+        localWork(() -> {
             order.add("pot");
             entities.merge(order);
             order.state = "paid";
@@ -597,7 +597,7 @@ class CallerEntitiesTest {
 
     @Test
     void propertyThatOwnWritesStore_winsOverTheirChangeOfTheCopy() {
-        ownWrites(() -> {
+        localWork(() -> {
             order.state = "paying";
             pay();
         });
@@ -616,7 +616,7 @@ class CallerEntitiesTest {
         }
         order.add("pot");
 
-        ownWrites(() -> entities.merge(order));
+        localWork(() -> entities.merge(order));
 
         assertThat(storedAfterReceipt()).isEqualTo("new sent [web] [cup1, pot1, tea" + (isLoaded ? "6]" : "1]"));
         assertThat(warnings.texts()).isEmpty();
@@ -631,7 +631,7 @@ class CallerEntitiesTest {
         }
         order.state = "seen";
 
-        assertThat(catchThrowable(() -> ownWrites(() -> {
+        assertThat(catchThrowable(() -> localWork(() -> {
                     write(Write.MERGED_COPY);
                     throw new IllegalStateException("no paper");
                 })))
@@ -648,7 +648,7 @@ class CallerEntitiesTest {
         Hibernate.initialize(order.tags);
         assertThat(order.invoice).isNull();
 
-        ownWrites(() -> {
+        localWork(() -> {
             find().state = "cancelled";
             if (changesTags) {
                 find().tags.clear();
@@ -672,12 +672,12 @@ class CallerEntitiesTest {
             order.json = isJson ? new Order.JsonNote() : null;
         });
 
-        ownWrites(this::pay);
+        localWork(this::pay);
         assertThat(storedAfterReceipt()).startsWith("paid sent");
         assertThat(warnings.texts()).isEmpty();
 
         Objects.requireNonNull(isJson ? order.json : order.converted).text = "unsaved";
-        ownWrites(this::pay);
+        localWork(this::pay);
         assertThat(Objects.requireNonNull(isJson ? order.json : order.converted).text)
                 .isEqualTo("unsaved");
     }
@@ -685,9 +685,9 @@ class CallerEntitiesTest {
     @Test
     void oneToOneThatWasSavedBefore_isNoChange_andSurvivesAnAbortedRemoval() {
         transactional(order::bill);
-        ownWrites(this::pay);
+        localWork(this::pay);
 
-        assertThat(catchThrowable(() -> ownWrites(() -> {
+        assertThat(catchThrowable(() -> localWork(() -> {
                     order.invoice = null;
                     throw new IllegalStateException("no paper");
                 })))
@@ -705,7 +705,7 @@ class CallerEntitiesTest {
             Hibernate.initialize(tags);
         }
 
-        ownWrites(this::pay);
+        localWork(this::pay);
         tags.add("gift");
 
         assertThat(storedAfterReceipt()).isEqualTo("paid sent [gift, web] [cup1, tea1]");
@@ -716,7 +716,7 @@ class CallerEntitiesTest {
         request.clear();
         Order reference = request.getReference(Order.class, order.id);
 
-        ownWrites(() -> {
+        localWork(() -> {
             Hibernate.initialize(reference);
             pay();
         });
@@ -728,8 +728,8 @@ class CallerEntitiesTest {
     void childThatWasChangedBefore_keepsItsChange_withOneWarning() {
         order.line("tea").pieces = 5;
 
-        ownWrites(this::pay);
-        ownWrites(this::pay);
+        localWork(this::pay);
+        localWork(this::pay);
 
         assertThat(storedAfterReceipt()).isEqualTo("paid sent [web] [cup1, tea6]");
         assertThat(warnings.texts()).singleElement().asString().contains("Order$Line", "unsaved changes");
@@ -739,7 +739,7 @@ class CallerEntitiesTest {
     void childThatIsDeletedAlone_leavesTheCollectionOfItsParent() {
         Long tea = order.line("tea").id;
 
-        ownWrites(() -> entities.remove(entities.getReference(Order.Line.class, tea)));
+        localWork(() -> entities.remove(entities.getReference(Order.Line.class, tea)));
 
         assertThat(storedAfterReceipt()).isEqualTo("new sent [web] [cup1]");
     }
@@ -748,7 +748,7 @@ class CallerEntitiesTest {
     void copyThatOwnWritesOnlyRead_stillConflictsWithOtherWriters() {
         new JdbcTemplate(pool).update("UPDATE line SET version = version + 1");
 
-        ownWrites(() -> find().line("tea").order.state = "paid");
+        localWork(() -> find().line("tea").order.state = "paid");
 
         assertThat(catchThrowable(this::storedAfterReceipt)).hasStackTraceContaining("OptimisticLock");
     }
@@ -759,7 +759,7 @@ class CallerEntitiesTest {
         Order proxy = request.getReference(Order.class, order.id);
         Hibernate.initialize(proxy);
 
-        ownWrites(this::pay);
+        localWork(this::pay);
 
         assertThat(request.find(Order.class, order.id)).isSameAs(proxy).hasToString("paid none [web] [cup0, tea0]");
         assertThat(storedAfterReceipt()).startsWith("paid sent");
@@ -768,7 +768,7 @@ class CallerEntitiesTest {
     @Test
     void transactionOfTheCaller_seesTheWrites_andCommitsChangesToItsCopies() {
         transactional(() -> {
-            ownWrites(() -> {
+            localWork(() -> {
                 pay();
                 order.line("tea").pieces = 5;
             });
@@ -785,7 +785,7 @@ class CallerEntitiesTest {
                 request.unwrap(SessionImplementor.class).getJdbcCoordinator().getLogicalConnection();
         connection.manualDisconnect();
 
-        ownWrites(this::pay);
+        localWork(this::pay);
 
         assertThat(order.state).isEqualTo("paid");
         assertThat(connection.isPhysicallyConnected()).isFalse();
@@ -805,7 +805,7 @@ class CallerEntitiesTest {
                         }
                     }))
                     .isInstanceOf(SQLException.class);
-            ownWrites(() -> {
+            localWork(() -> {
                 pay();
                 find().line("tea").pieces = 5;
             });

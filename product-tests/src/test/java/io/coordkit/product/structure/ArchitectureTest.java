@@ -100,7 +100,7 @@ class ArchitectureTest {
                         "lock.sql.LockRows",
                         "txn.outbox.OutboxSql",
                         "txn.saga.SagaQueues",
-                        "txn.twophase.internal.database.XaServer");
+                        "txn.twophase.internal.database.XaDialect");
     }
 
     @Test

@@ -32,7 +32,7 @@ sealed interface CommitPlan<T> {
                             () -> commit.commit(database, branch, coordinator))
                     .toCompletableFuture();
             return value -> {
-                Outcome<T> outcome = coordinator.alone(
+                Outcome<T> outcome = coordinator.awaitOnePhase(
                         tx.gid(), tx.start(), value.ofBody(), decision.thenApply(OnePhaseCommit.Result::status));
                 if (!decision.isDone()) {
                     tx.expire(); // the timeout has passed, but its timer may be late

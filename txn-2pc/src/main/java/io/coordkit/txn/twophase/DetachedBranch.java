@@ -9,7 +9,7 @@ import io.coordkit.txn.twophase.ThreePhaseRows.State;
 import io.coordkit.txn.twophase.internal.database.BranchName;
 import io.coordkit.txn.twophase.internal.database.BranchXid;
 import io.coordkit.txn.twophase.internal.database.XaErrors;
-import io.coordkit.txn.twophase.internal.database.XaServer;
+import io.coordkit.txn.twophase.internal.database.XaDialect;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -82,7 +82,7 @@ record DetachedBranch(
         return database.ask(true, session -> {
             tellParticipant(session, commit);
             try {
-                return end(XaServer.of(session, database.writing()), session, commit);
+                return end(XaDialect.of(session, database.writing()), session, commit);
             } catch (SQLException | XAException e) {
                 throw XaErrors.unanswered(database.name(), commit ? "commit" : "rollback", xid, e);
             }
@@ -102,7 +102,7 @@ record DetachedBranch(
     }
 
     /** "No such branch" proves nothing while the server lists the branch, see {@code PreparedBranches}. */
-    private boolean end(XaServer server, XaSession session, boolean commit) throws SQLException, XAException {
+    private boolean end(XaDialect server, XaSession session, boolean commit) throws SQLException, XAException {
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             if (ends(server, session, commit)) {
                 return true;
@@ -124,7 +124,7 @@ record DetachedBranch(
                 null);
     }
 
-    private boolean ends(XaServer server, XaSession session, boolean commit) throws SQLException, XAException {
+    private boolean ends(XaDialect server, XaSession session, boolean commit) throws SQLException, XAException {
         try {
             return server.end(session, xid, commit);
         } catch (XAException e) {

@@ -14,7 +14,7 @@ import io.coordkit.txn.internal.XaAccess;
 import io.coordkit.txn.twophase.DetachedBranch.Owner;
 import io.coordkit.txn.twophase.internal.database.BranchXid;
 import io.coordkit.txn.twophase.internal.database.ResourceName;
-import io.coordkit.txn.twophase.internal.database.XaServer;
+import io.coordkit.txn.twophase.internal.database.XaDialect;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -80,7 +80,7 @@ record DetachedDatabases(List<Database> databases, String home, Optional<String>
 
     private List<DetachedBranch> list(Database database, XaSession session, String identity)
             throws SQLException, XAException {
-        XaServer server = XaServer.of(session, database.reading());
+        XaDialect server = XaDialect.of(session, database.reading());
         Optional<QualifiedTable> names = database.table(session, ResourceName.TABLE);
         List<DetachedBranch> branches = new ArrayList<>();
         for (BranchXid xid : server.inDoubt(session)) {

@@ -234,7 +234,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
         current.set(tx);
         try {
             T value = JoinedBody.call(body, tx);
-            tx.requireWhole();
+            tx.requireNoJoinedFailure();
             return value;
         } finally {
             current.remove();

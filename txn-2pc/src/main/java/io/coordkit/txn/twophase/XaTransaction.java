@@ -230,8 +230,8 @@ public final class XaTransaction implements TwoPhaseTransaction {
     }
 
     /** @throws TxnException if a transaction that had joined this one has failed */
-    void requireWhole() {
-        branches.requireWhole();
+    void requireNoJoinedFailure() {
+        branches.requireNoJoinedFailure();
     }
 
     /** Refuses new branches, also if the body has kept a reference to this transaction. Thread-safe. */

@@ -3,7 +3,7 @@ package io.coordkit.txn.twophase;
 import io.coordkit.sql.JdbcUrl;
 import io.coordkit.testkit.server.SqlServer;
 import io.coordkit.txn.twophase.internal.database.BranchXid;
-import io.coordkit.txn.twophase.internal.database.XaServer;
+import io.coordkit.txn.twophase.internal.database.XaDialect;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
@@ -94,7 +94,7 @@ final class CrashDatabases implements AutoCloseable {
                 connection = source.getXAConnection();
             }
             try {
-                return XaServer.recover(connection.getXAResource());
+                return XaDialect.recover(connection.getXAResource());
             } catch (SQLException | XAException e) {
                 connection.close();
                 connection = null;

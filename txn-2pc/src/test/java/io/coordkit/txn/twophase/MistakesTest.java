@@ -76,7 +76,7 @@ public class MistakesTest {
             onMariaDb(
                     "takes XAER_NOTA for done, although the branch is listed",
                     "X9 X10 X12",
-                    in("twophase.internal.database.XaServer", named("endBy"), Known.class)),
+                    in("twophase.internal.database.XaDialect", named("endBy"), Known.class)),
             onMariaDb(
                     "leaves a branch to the connection that holds it",
                     "X9 X10 X12",
@@ -107,7 +107,7 @@ public class MistakesTest {
             mistake(
                     "does not see that a deadlock has rolled everything back",
                     "X52",
-                    in(MutantLoader.RUNNER + "CommitBlocker", named("requireWhole"), StubMethod.INSTANCE)),
+                    in(MutantLoader.RUNNER + "CommitBlocker", named("requireCommittable"), StubMethod.INSTANCE)),
             mistake(
                     "takes nothing back that it has lent",
                     "X49",

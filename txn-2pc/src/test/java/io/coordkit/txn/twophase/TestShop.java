@@ -21,7 +21,7 @@ import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.spi.TxnOrigin;
 import io.coordkit.txn.twophase.internal.database.ResourceName;
-import io.coordkit.txn.twophase.internal.database.XaServer;
+import io.coordkit.txn.twophase.internal.database.XaDialect;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -175,7 +175,7 @@ final class TestShop implements AutoCloseable {
     static String owner(Connection connection, String logIdentity) throws SQLException {
         Statements sql = Statements.on(connection);
         QualifiedTable table = TableCatalog.of(sql, Optional.empty()).ensure(sql, ResourceName.TABLE, XaDatabase.class);
-        XaServer server = XaServer.of(sql, XaDatabase.of("unused", new JdbcDataSource()));
+        XaDialect server = XaDialect.of(sql, XaDatabase.of("unused", new JdbcDataSource()));
         return ResourceName.in(sql, server, table, logIdentity).owner(sql);
     }
 

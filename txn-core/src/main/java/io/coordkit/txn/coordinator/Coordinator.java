@@ -76,7 +76,7 @@ public final class Coordinator implements AutoCloseable {
     }
 
     public <T> Outcome<T> alone(String gid, Start start, T value, CompletionStage<TxnStatus> decision) {
-        return engine.alone(gid, start.unwrap(), value, decision);
+        return engine.awaitOnePhase(gid, start.unwrap(), value, decision);
     }
 
     public static <T> Outcome<T> answer(TxnStatus decided, T value) {

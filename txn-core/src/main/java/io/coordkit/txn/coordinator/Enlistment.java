@@ -47,7 +47,7 @@ public final class Enlistment {
     }
 
     public void requireWhole() {
-        branches.requireWhole();
+        branches.requireNoJoinedFailure();
     }
 
     public List<TxnBranch> end() {

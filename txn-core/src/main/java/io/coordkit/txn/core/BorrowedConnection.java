@@ -85,7 +85,7 @@ public final class BorrowedConnection {
 
     /** As {@link #requireWhole()}, but the caller's check asks the database. It can send more in that round trip. */
     public void requireWhole(Check check) throws SQLTransactionRollbackException {
-        keeper.requireWhole(check::run);
+        keeper.requireCommittable(check::run);
     }
 
     /**
@@ -97,7 +97,7 @@ public final class BorrowedConnection {
      * @throws SQLTransactionRollbackException if the transaction cannot be committed
      */
     public void requireWhole() throws SQLTransactionRollbackException {
-        keeper.requireWhole();
+        keeper.requireCommittable();
     }
 
     /** The part of {@link #requireWhole} that does not ask the database: checks that the transaction has not ended. */

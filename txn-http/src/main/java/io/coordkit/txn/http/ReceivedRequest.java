@@ -46,7 +46,7 @@ final class ReceivedRequest {
     }
 
     BranchCall call(byte[] body) {
-        requireWhole(body);
+        requireCompleteBody(body);
         return new BranchCall(
                 read(HttpProtocol.GID, TxnNames::gid),
                 read(HttpProtocol.BRANCH, TxnNames::branch),
@@ -59,7 +59,7 @@ final class ReceivedRequest {
     }
 
     SagaCall sagaCall(byte[] body) {
-        requireWhole(body);
+        requireCompleteBody(body);
         return SagaCall.of(
                         name(HttpProtocol.RUN),
                         name(HttpProtocol.STEP),
@@ -74,12 +74,12 @@ final class ReceivedRequest {
     }
 
     List<String> endedRuns(byte[] body) {
-        requireWhole(body);
+        requireCompleteBody(body);
         return SagaCall.checkRuns(List.of(new String(body, UTF_8).split("\n", SagaCall.MAX_FORGOTTEN + 1)));
     }
 
     io.coordkit.outbox.Message delivery(byte[] body) {
-        requireWhole(body);
+        requireCompleteBody(body);
         String key = headers.apply(HttpProtocol.KEY) == null ? null : read(HttpProtocol.KEY, HttpProtocol::decode);
         return io.coordkit.outbox.Message.of(name(HttpProtocol.MESSAGE_ID), name(HttpProtocol.DESTINATION), key, body)
                 .withHeaders(MessageHeaders.decode(optional(HttpProtocol.HEADERS)))
@@ -110,7 +110,7 @@ final class ReceivedRequest {
         return here.traceparent().isEmpty() ? new LogContext(gid, optional(HttpProtocol.TRACEPARENT)) : here;
     }
 
-    private void requireWhole(byte[] body) {
+    private void requireCompleteBody(byte[] body) {
         requireFormat();
         if (read(HttpProtocol.PAYLOAD_LENGTH, Integer::parseInt) != body.length) {
             throw new IllegalArgumentException(

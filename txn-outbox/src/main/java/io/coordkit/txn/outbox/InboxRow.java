@@ -92,7 +92,7 @@ final class InboxRow {
         RUNNING.get().add(name());
         try {
             T result = isMarked ? work.run(local.connection()) : local.marking(this::mark, work);
-            local.requireWhole();
+            local.requireNotRolledBack();
             if (isMarked) {
                 local.remove(this::mark);
             }
@@ -111,7 +111,7 @@ final class InboxRow {
     }
 
     void storeResult(byte[] result) throws SQLException {
-        local.requireWhole();
+        local.requireNotRolledBack();
         sql.update("UPDATE " + table + " SET result = ?" + mine(), result, key);
     }
 

@@ -14,7 +14,7 @@ final class CallKeys {
     private CallKeys() {}
 
     /** The idempotency key of an outside call of the current step. The UUID has version 8 (RFC 9562). */
-    static String outside(SagaRow row, boolean isCompensation) {
+    static String external(SagaRow row, boolean isCompensation) {
         String run = run(row.start.run(), row.note(isCompensation ? Note.COMPENSATION_KEY : Note.ACTION_KEY));
         String hash =
                 RegisteredDefinition.hash(run + " " + row.current().name() + (isCompensation ? " COMPENSATE" : " ACT"));

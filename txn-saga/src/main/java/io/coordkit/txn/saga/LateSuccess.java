@@ -57,7 +57,7 @@ record LateSuccess(SagaRow caller, boolean isCompensation) {
         boolean hasKey = caller.current().kind() == StepList.Kind.OUTSIDE;
         return (isCompensation ? "The compensation" : "The action") + " of step '"
                 + caller.current().name() + "'"
-                + (hasKey ? " with key " + CallKeys.outside(caller, isCompensation) : "");
+                + (hasKey ? " with key " + CallKeys.external(caller, isCompensation) : "");
     }
 
     /** An operator has removed the late effect. */

@@ -5,8 +5,8 @@ import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.background.CrashSuspects;
 import io.coordkit.saga.spi.SagaCall;
-import io.coordkit.txn.core.internal.participant.DeathCounter;
-import io.coordkit.txn.core.internal.participant.DeathCounter.Admission;
+import io.coordkit.txn.core.internal.participant.CrashCounter;
+import io.coordkit.txn.core.internal.participant.CrashCounter.Admission;
 import io.coordkit.txn.core.internal.participant.GuardedCalls;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.TryReply;
@@ -18,17 +18,17 @@ import java.util.function.IntFunction;
 import java.util.function.Supplier;
 
 /**
- * Stores the crash counts of a {@link DeathCounter} for a saga participant. Each action and each compensation has its
+ * Stores the crash counts of a {@link CrashCounter} for a saga participant. Each action and each compensation has its
  * count in a row of its own, which the running call does not lock. A call that returns or throws resets its count. A
  * first call always runs, and so does the first one after an operator's retry. Thread-safe.
  */
-final class SagaCrashCounts implements DeathCounter.Counts<SagaCrashCounts.Counted> {
+final class SagaCrashCounts implements CrashCounter.Counts<SagaCrashCounts.Counted> {
     /** Begins the reason of the refusal. A saga that reads these words needs attention at once. */
     private static final String KILLS = "The call probably kills the participant's process";
 
     private final SqlExecutor database;
     private final SagaGuardTable table;
-    private final DeathCounter<Counted> deaths;
+    private final CrashCounter<Counted> crashes;
 
     /** The counts of repeats that have returned, but that could not be deleted. They are no deaths. */
     private final Set<List<String>> outdated = ConcurrentHashMap.newKeySet();
@@ -52,12 +52,12 @@ final class SagaCrashCounts implements DeathCounter.Counts<SagaCrashCounts.Count
     SagaCrashCounts(SqlExecutor database, SagaGuardTable table, Threads threads) {
         this.database = database;
         this.table = table;
-        this.deaths = new DeathCounter<>(this, threads);
+        this.crashes = new CrashCounter<>(this, threads);
     }
 
     TryReply run(Counted counted, Supplier<TryReply> work) {
         return counted.call().isRepeat()
-                ? deaths.repeat(counted, work).orElseGet(SagaCrashCounts::refusal)
+                ? crashes.repeat(counted, work).orElseGet(SagaCrashCounts::refusal)
                 : first(counted, work);
     }
 
@@ -76,13 +76,13 @@ final class SagaCrashCounts implements DeathCounter.Counts<SagaCrashCounts.Count
         try {
             answer = work.get();
         } catch (CoordException e) {
-            deaths.takeBack(counted, () -> reset(counted));
+            crashes.takeBack(counted, () -> reset(counted));
             throw e;
         }
         if (answer.reply() instanceof BranchReply.Refused refusal
                 && (refusal.code() != BranchReply.Code.BUSINESS
                         || counted.call().isForwardOnly())) {
-            deaths.takeBack(counted, () -> reset(counted));
+            crashes.takeBack(counted, () -> reset(counted));
         }
         return answer;
     }
@@ -114,7 +114,7 @@ final class SagaCrashCounts implements DeathCounter.Counts<SagaCrashCounts.Count
         try {
             call(sql -> table.count(sql, counted.call().run(), counted.counter()));
         } catch (CoordException e) { // the count may have been committed
-            deaths.takeBack(counted, () -> reset(counted));
+            crashes.takeBack(counted, () -> reset(counted));
             throw e;
         }
     }
@@ -146,7 +146,7 @@ final class SagaCrashCounts implements DeathCounter.Counts<SagaCrashCounts.Count
     }
 
     void close() {
-        deaths.close();
+        crashes.close();
     }
 
     /** Whether a participant has refused a call because of its deaths. */

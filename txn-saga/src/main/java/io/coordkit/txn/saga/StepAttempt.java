@@ -190,7 +190,7 @@ final class StepAttempt<I> {
         isCompensation &= row.stepNo < row.done || !code.guarantee().isAnswerRepeated();
         StepScope.WithKey scope = new StepScope.WithKey(stored, isCompensation);
         if (!isCompensation) {
-            return actedOutside(step, code, act(code.action(), scope));
+            return actedExternally(step, code, act(code.action(), scope));
         }
         compensate(step, code.undo(), scope);
         success = new LateSuccess(row, true);
@@ -199,7 +199,7 @@ final class StepAttempt<I> {
 
     /** The call has taken effect even if its result cannot be stored. An aborted saga then undoes it at once. */
     @SuppressWarnings("NullAway") // The compensation gets whatever the action has returned.
-    private <J, R> SagaChange actedOutside(SagaStep<J, R> step, StepCode.Outside<J, R> code, @Nullable R result)
+    private <J, R> SagaChange actedExternally(SagaStep<J, R> step, StepCode.Outside<J, R> code, @Nullable R result)
             throws Exception {
         success = new LateSuccess(row, false);
         try {

@@ -55,12 +55,12 @@ class StepScope implements SagaContext {
 
         @Override
         public String key() {
-            return CallKeys.outside(row, isCompensation);
+            return CallKeys.external(row, isCompensation);
         }
 
         @Override
         public String actionKey() {
-            return CallKeys.outside(row, false);
+            return CallKeys.external(row, false);
         }
     }
 }

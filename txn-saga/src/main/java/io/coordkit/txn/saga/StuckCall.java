@@ -31,7 +31,7 @@ record StuckCall(SagaRow row) implements SagaDetails.Call, GuardedCall {
 
     @Override
     public String key() {
-        return !isLate() && isOutside() ? CallKeys.outside(row, isCompensation()) : "";
+        return !isLate() && isExternal() ? CallKeys.external(row, isCompensation()) : "";
     }
 
     @Override
@@ -124,7 +124,7 @@ record StuckCall(SagaRow row) implements SagaDetails.Call, GuardedCall {
     /** Only a stop keeps a saga at such a step. An outside action must not begin just to be undone. */
     private boolean isAbortedBeforeItsCall() {
         return row.attention == Attention.STOPPED
-                && isOutside()
+                && isExternal()
                 && row.isCompensating()
                 && row.stepNo >= row.done
                 && !row.isCalled();
@@ -170,7 +170,7 @@ record StuckCall(SagaRow row) implements SagaDetails.Call, GuardedCall {
     }
 
     private SagaChange repeat(SagaChange change, Note generation) {
-        if (!isOutside()) {
+        if (!isExternal()) {
             // A guard row in doubt refuses every call. So no call of the old generation can still take effect.
             return row.attention == Attention.GUARD_IN_DOUBT ? change.count(generation) : change;
         }
@@ -206,7 +206,7 @@ record StuckCall(SagaRow row) implements SagaDetails.Call, GuardedCall {
         return row.current().kind() == StepList.Kind.REMOTE;
     }
 
-    private boolean isOutside() {
+    private boolean isExternal() {
         return row.current().kind() == StepList.Kind.OUTSIDE;
     }
 }

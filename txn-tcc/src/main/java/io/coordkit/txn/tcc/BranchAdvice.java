@@ -20,14 +20,14 @@ final class BranchAdvice {
     }
 
     /** The text that follows a call which a stopped branch refuses. */
-    static String refusal(BranchKey key, Stop cause, boolean isOutside) {
-        return StuckNote.STOPPED_BRANCH + cause(cause, isOutside) + ". " + key.whatToDo(isOutside);
+    static String refusal(BranchKey key, Stop cause, boolean isExternal) {
+        return StuckNote.STOPPED_BRANCH + cause(cause, isExternal) + ". " + key.whatToDo(isExternal);
     }
 
-    private static String cause(Stop cause, boolean isOutside) {
+    private static String cause(Stop cause, boolean isExternal) {
         return switch (cause) {
             case DOUBT ->
-                isOutside
+                isExternal
                         ? "the outside service may have forgotten a key of this branch, or has answered it in two ways"
                         : "a stored procedure committed in the middle of a step, so the step may be done in part";
             case OPERATOR -> "an operator has stopped its call";
@@ -39,7 +39,7 @@ final class BranchAdvice {
 
     static String problem(StoredBranch branch) {
         if (branch.stored().isStopped()) {
-            return cause(branch.notes().stop, branch.isOutside());
+            return cause(branch.notes().stop, branch.isExternal());
         }
         if (branch.stored() != State.TRIED) {
             return "";
@@ -52,10 +52,10 @@ final class BranchAdvice {
 
     /** As {@link #problem}, but in words that fit all such branches of the participant. */
     static String sharedCause(
-            String participant, boolean isOutside, State state, BranchNotes notes, boolean isOverdue) {
+            String participant, boolean isExternal, State state, BranchNotes notes, boolean isOverdue) {
         String name = "Branch of '" + participant + "': ";
         if (state.isStopped()) {
-            return name + cause(notes.stop, isOutside);
+            return name + cause(notes.stop, isExternal);
         }
         if (state != State.TRIED) {
             return "";

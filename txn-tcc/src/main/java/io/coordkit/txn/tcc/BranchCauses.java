@@ -60,7 +60,7 @@ record BranchCauses(TccGuardColumns layout) {
         return new Group(
                 participant,
                 BranchAdvice.sharedCause(
-                        participant, layout.isOutside(), state, layout.notes(row), row.getInt("overdue") == 1),
+                        participant, layout.isExternal(), state, layout.notes(row), row.getInt("overdue") == 1),
                 row.getLong("items"),
                 OldestRow.parse(row.getString("oldest")));
     }

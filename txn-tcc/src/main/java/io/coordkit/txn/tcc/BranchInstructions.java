@@ -67,7 +67,7 @@ final class BranchInstructions {
         Operation call = branch.call().orElseThrow();
         boolean hasChoice = branch.canSettle(true) && branch.canSettle(false);
         check(
-                branch.isOutside()
+                branch.isExternal()
                         ? "Wait until the time limit of the " + name(call)
                                 + " is over. Then look up all keys at the service"
                         : "Compare your data with what the " + name(call) + " should have done");
@@ -125,6 +125,6 @@ final class BranchInstructions {
 
     private String command(String verb, String... choice) {
         String options = String.join(" ", choice) + " --if-revision " + branch.revision() + " --reason TEXT";
-        return TxnCommands.branch(branch.isOutside(), verb, branch.id(), options.strip());
+        return TxnCommands.branch(branch.isExternal(), verb, branch.id(), options.strip());
     }
 }

@@ -35,8 +35,8 @@ record BranchKey(String gid, String branch) {
     }
 
     /** The end of each message which says that this branch needs attention. */
-    String whatToDo(boolean isOutside) {
-        return "With the participant's settings, run: " + TxnCommands.branch(isOutside, "show", toString());
+    String whatToDo(boolean isExternal) {
+        return "With the participant's settings, run: " + TxnCommands.branch(isExternal, "show", toString());
     }
 
     @Override

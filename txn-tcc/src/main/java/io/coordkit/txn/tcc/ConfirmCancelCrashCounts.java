@@ -3,8 +3,8 @@ package io.coordkit.txn.tcc;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Runbook;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.txn.core.internal.participant.DeathCounter;
-import io.coordkit.txn.core.internal.participant.DeathCounter.Admission;
+import io.coordkit.txn.core.internal.participant.CrashCounter;
+import io.coordkit.txn.core.internal.participant.CrashCounter.Admission;
 import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.spi.BranchCall;
@@ -23,13 +23,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Counts the retries of confirms and cancels that fail, and stores the counts of a {@link DeathCounter} for them.
+ * Counts the retries of confirms and cancels that fail, and stores the counts of a {@link CrashCounter} for them.
  *
  * <p>Before a retry runs, the process commits its id to the branch's notes. It removes the id if the retry returns
  * without ending the branch. The ids of {@link ClosedProcesses} are removed by the next retry. With too many other
  * ids, the branch is stopped. If one of these calls returns after all, it continues. Thread-safe.
  */
-final class ConfirmCancelCrashCounts implements DeathCounter.Counts<BranchCall> {
+final class ConfirmCancelCrashCounts implements CrashCounter.Counts<BranchCall> {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
 
     private final String process = UUID.randomUUID().toString();
@@ -38,7 +38,7 @@ final class ConfirmCancelCrashCounts implements DeathCounter.Counts<BranchCall> 
     private final TccGuardTable rows;
     private final NotesTable table;
     private final ClosedProcesses closes;
-    private final DeathCounter<BranchCall> deaths;
+    private final CrashCounter<BranchCall> crashes;
 
     ConfirmCancelCrashCounts(
             ParticipantRuntime runtime, RowTransactions database, TccGuardColumns layout, ClosedProcesses closes) {
@@ -47,7 +47,7 @@ final class ConfirmCancelCrashCounts implements DeathCounter.Counts<BranchCall> 
         this.rows = new TccGuardTable(layout, runtime.name(), runtime.ttl(), runtime.retention());
         this.table = new NotesTable(layout);
         this.closes = closes;
-        this.deaths = new DeathCounter<>(this, runtime.client().threads());
+        this.crashes = new CrashCounter<>(this, runtime.client().threads());
     }
 
     /** Runs the work for any call. */
@@ -57,7 +57,7 @@ final class ConfirmCancelCrashCounts implements DeathCounter.Counts<BranchCall> 
         boolean isRepeat = call.attempt() > 1 || call.epoch() > 1;
         // The guard itself refuses the calls of a stopped branch.
         return isEnd && isRepeat && layout.hasNotes()
-                ? deaths.repeat(call, work).orElseGet(work)
+                ? crashes.repeat(call, work).orElseGet(work)
                 : work.get();
     }
 
@@ -104,8 +104,8 @@ final class ConfirmCancelCrashCounts implements DeathCounter.Counts<BranchCall> 
                     "{} needs attention: it has failed {} times, and is still repeated. {}. {}",
                     call,
                     BranchNotes.FAILURES_FOR_ATTENTION,
-                    Runbook.ofBranch(layout.isOutside()).see(),
-                    BranchKey.of(call).whatToDo(layout.isOutside()));
+                    Runbook.ofBranch(layout.isExternal()).see(),
+                    BranchKey.of(call).whatToDo(layout.isExternal()));
         }
     }
 
@@ -117,14 +117,14 @@ final class ConfirmCancelCrashCounts implements DeathCounter.Counts<BranchCall> 
     public void closed(List<BranchCall> calls) {
         if (closes.found().isUsable()) {
             database.database().call(RowTransactions.AFTER_CONTENTION, sql -> closes.add(sql, process));
-        } else if (!layout.isOutside()) {
+        } else if (!layout.isExternal()) {
             log.warn(
                     "This close may count as a death for {}. {}",
                     calls.get(0),
                     closes.found().lack().orElseThrow());
         }
-        if (layout.isOutside() || !closes.found().isUsable()) {
-            calls.forEach(call -> deaths.takeBack(call, () -> database.run(call, sql -> storeReturn(sql, call, null))));
+        if (layout.isExternal() || !closes.found().isUsable()) {
+            calls.forEach(call -> crashes.takeBack(call, () -> database.run(call, sql -> storeReturn(sql, call, null))));
         }
     }
 
@@ -145,6 +145,6 @@ final class ConfirmCancelCrashCounts implements DeathCounter.Counts<BranchCall> 
     }
 
     void close() {
-        deaths.close();
+        crashes.close();
     }
 }

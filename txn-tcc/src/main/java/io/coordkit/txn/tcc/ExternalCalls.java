@@ -102,12 +102,12 @@ final class ExternalCalls<Q, R> {
     }
 
     private Answer<R> callTry(BranchCall call, Q request, ExternalCallRow row) {
-        OutsideCall outside = keyed(row.withStoredLog(call), Operation.TRY, 0);
-        return outside(call, row, row.tried(), () -> {
+        OutsideCall external = keyed(row.withStoredLog(call), Operation.TRY, 0);
+        return callService(call, row, row.tried(), () -> {
             try {
                 return written(
                         call,
-                        UndoableStep.runTry(call, () -> Optional.ofNullable(steps.onTry(outside, request)))
+                        UndoableStep.runTry(call, () -> Optional.ofNullable(steps.onTry(external, request)))
                                 .orElse(null));
             } catch (RefusedException e) {
                 return new Answer<>(TryReply.of(e.toReply()), null, true);
@@ -129,21 +129,21 @@ final class ExternalCalls<Q, R> {
     }
 
     private void callEnd(BranchCall call, ExternalCallRow row, @Nullable R result) {
-        OutsideCall outside = keyed(row.withStoredLog(call), call.operation(), row.notes().generation);
+        OutsideCall external = keyed(row.withStoredLog(call), call.operation(), row.notes().generation);
         Q request = codecs.request(call);
-        outside(call, row, row.remembersSince(call.operation()), () -> {
+        callService(call, row, row.remembersSince(call.operation()), () -> {
             if (call.operation() == Operation.CONFIRM) {
-                steps.onConfirm(outside, request, result);
+                steps.onConfirm(external, request, result);
             } else {
-                steps.onCancel(outside, request, result);
+                steps.onCancel(external, request, result);
             }
             return DONE;
         });
         requireRow(call, sql -> guard.afterEnd(sql, call, row));
     }
 
-    private <T> T outside(BranchCall call, ExternalCallRow row, Instant since, Callable<T> step) {
-        return running.outside(call, row, () -> runStep(call, since, step));
+    private <T> T callService(BranchCall call, ExternalCallRow row, Instant since, Callable<T> step) {
+        return running.callService(call, row, () -> runStep(call, since, step));
     }
 
     /** Runs the application's code. After an exception, it is unknown what the service has done. */

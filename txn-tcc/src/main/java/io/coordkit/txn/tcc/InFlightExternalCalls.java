@@ -55,7 +55,7 @@ final class InFlightExternalCalls {
     }
 
     /** Runs the call of the outside service that this row has allowed. */
-    <T> T outside(BranchCall call, ExternalCallRow row, Supplier<T> work) {
+    <T> T callService(BranchCall call, ExternalCallRow row, Supplier<T> work) {
         Running begun = new Running(call, row.notes().revision);
         running.add(begun);
         try {

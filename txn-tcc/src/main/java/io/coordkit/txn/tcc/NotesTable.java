@@ -34,7 +34,7 @@ record NotesTable(TccGuardColumns layout) {
 
     private String change(State state, BranchNotes notes) {
         String now = layout.dialect().nowMillis();
-        int code = state == State.TRIED && layout.isOutside() && notes.mustBeRead()
+        int code = state == State.TRIED && layout.isExternal() && notes.mustBeRead()
                 ? TccGuardRow.OPEN_WITH_NOTES
                 : state.code;
         String change = "state = " + code + ", updated_ms = ";
@@ -49,7 +49,7 @@ record NotesTable(TccGuardColumns layout) {
     /** Gives a locked branch the decision of its log. The caller then stores the notes. */
     void noteDecision(Statements sql, StoredBranch branch, State decision) throws SQLException {
         branch.notes().decision = decision;
-        if (layout.isOutside()) {
+        if (layout.isExternal()) {
             set(sql, branch.key(), "decision = ?", decision.code);
             storeKeyTime(sql, branch.key(), branch.now());
         }
@@ -57,7 +57,7 @@ record NotesTable(TccGuardColumns layout) {
 
     /** Stores that a try has succeeded, as an operator says. */
     void storeSuccess(Statements sql, BranchKey key, Optional<Payload> result) throws SQLException {
-        if (layout.isOutside()) {
+        if (layout.isExternal()) {
             set(sql, key, "answer = ?", ExternalCallTable.RESERVED);
         }
         if (result.isPresent()) {
@@ -130,12 +130,12 @@ record NotesTable(TccGuardColumns layout) {
         return "SELECT gid, branch, participant, home, coordinator, state, deadline_ms, "
                 + layout.dialect().nowMillis() + " AS now_ms" + layout.ifNotes(", notes")
                 + layout.ifSentName(", sent_name")
-                + (layout.isOutside() ? ", answer, decision" : "") + " FROM " + layout.table();
+                + (layout.isExternal() ? ", answer, decision" : "") + " FROM " + layout.table();
     }
 
     private StoredBranch branch(ResultSet row) throws SQLException {
         BranchNotes notes = layout.notes(row);
-        boolean isOutside = layout.isOutside();
+        boolean isExternal = layout.isExternal();
         BranchKey key = BranchKey.of(row);
         return new StoredBranch(
                 key,
@@ -145,10 +145,10 @@ record NotesTable(TccGuardColumns layout) {
                 row.getString("participant"),
                 row.getString("home"),
                 layout.salt().scope(row.getString("home")),
-                isOutside,
+                isExternal,
                 layout.state(row),
-                isOutside ? row.getInt("answer") : ExternalCallTable.UNKNOWN,
-                isOutside ? ExternalCallTable.decision(row) : notes.decision,
+                isExternal ? row.getInt("answer") : ExternalCallTable.UNKNOWN,
+                isExternal ? ExternalCallTable.decision(row) : notes.decision,
                 notes,
                 Instant.ofEpochMilli(row.getLong("deadline_ms")),
                 Instant.ofEpochMilli(row.getLong("now_ms")));

@@ -206,7 +206,7 @@ final class ReservationSweeper {
         stopped.stream()
                 .filter(inDoubt::add)
                 .forEach(text -> logger.error(
-                        "{} ({})", text, Runbook.ofBranch(table.isOutside()).see()));
+                        "{} ({})", text, Runbook.ofBranch(table.isExternal()).see()));
         purge.runIn(purges);
     }
 

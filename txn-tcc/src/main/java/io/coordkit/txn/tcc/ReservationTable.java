@@ -99,15 +99,15 @@ final class ReservationTable {
         return sql.update(update, call.gid(), call.branch());
     }
 
-    boolean isOutside() {
-        return layout.isOutside();
+    boolean isExternal() {
+        return layout.isExternal();
     }
 
     /** The stopped branches, each as a message for operators. */
     List<String> inDoubt(Statements sql, int limit) throws SQLException {
         return sql.list(
                 row -> "gid=" + row.getString("gid") + " branch=" + row.getString("branch") + " "
-                        + BranchAdvice.refusal(BranchKey.of(row), layout.notes(row).stop, layout.isOutside()),
+                        + BranchAdvice.refusal(BranchKey.of(row), layout.notes(row).stop, layout.isExternal()),
                 "SELECT gid, branch" + layout.ifNotes(", notes") + " FROM " + table + " WHERE updated_ms = "
                         + TccGuardTable.NEVER + " AND participant = ? AND state > " + TccGuardRow.DOUBT
                         + " AND state <> "

@@ -89,7 +89,7 @@ final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source, Stored
 
     @Override
     public boolean isOutside() {
-        return layout.isOutside();
+        return layout.isExternal();
     }
 
     @Override

@@ -31,7 +31,7 @@ record StoredBranch(
         String participant,
         String home,
         Optional<String> keyScope,
-        boolean isOutside,
+        boolean isExternal,
         State stored,
         int answer,
         State decision,
@@ -72,7 +72,7 @@ record StoredBranch(
     }
 
     private Optional<Operation> awaitedCall() {
-        return isOutside && answer == ExternalCallTable.UNKNOWN ? Optional.of(Operation.TRY) : end();
+        return isExternal && answer == ExternalCallTable.UNKNOWN ? Optional.of(Operation.TRY) : end();
     }
 
     Optional<Operation> end() {
@@ -103,7 +103,7 @@ record StoredBranch(
 
     @Override
     public String cause() {
-        return BranchAdvice.sharedCause(participant, isOutside, stored, notes, isOverdue());
+        return BranchAdvice.sharedCause(participant, isExternal, stored, notes, isOverdue());
     }
 
     boolean isOverdue() {
@@ -128,7 +128,7 @@ record StoredBranch(
     @Override
     public Map<String, String> keys() {
         Map<String, String> keys = new LinkedHashMap<>();
-        if (isOutside && keyScope.isPresent()) {
+        if (isExternal && keyScope.isPresent()) {
             keys.put("try", OutsideCall.key(keyScope.get(), key, Operation.TRY, 0));
             end().ifPresent(end -> {
                 for (int generation = 0; generation <= notes.generation; generation++) {

@@ -87,7 +87,7 @@ final class TccEnlistment implements TccTransaction {
             throw failedCall;
         }
         try {
-            branches.requireWhole();
+            branches.requireNoJoinedFailure();
             byte[] bytes = participant.request().write(request);
             branches.enlist(participant.name(), bytes);
             if (run == null) {
@@ -147,7 +147,7 @@ final class TccEnlistment implements TccTransaction {
         if (failedCall != null) {
             throw failedCall;
         }
-        branches.requireWhole();
+        branches.requireNoJoinedFailure();
     }
 
     /** Decides the transaction after its body has returned. */

@@ -63,7 +63,7 @@ record TccGuardColumns(Dialect dialect, TableState found, KeySalt salt) {
         return found.has("notes");
     }
 
-    boolean isOutside() {
+    boolean isExternal() {
         return table().name().equals(ExternalCallTable.NAME);
     }
 

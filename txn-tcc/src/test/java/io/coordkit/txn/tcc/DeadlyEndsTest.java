@@ -41,17 +41,17 @@ class DeadlyEndsTest {
     /** A process that has lost its pool can store nothing more, like a dead one. */
     @ParameterizedTest
     @CsvSource({"false, CONFIRM", "true, CANCEL"})
-    void afterFiveDeaths_onlyItsBranchIsStopped(boolean isOutside, Operation end) {
-        assertStopped(isOutside, end, life -> dies(url, isOutside, end, life, HikariDataSource::close));
+    void afterFiveDeaths_onlyItsBranchIsStopped(boolean isExternal, Operation end) {
+        assertStopped(isExternal, end, life -> dies(url, isExternal, end, life, HikariDataSource::close));
     }
 
     @Tag("soak")
     @ParameterizedTest
     @CsvSource({"false, CANCEL", "true, CONFIRM"})
-    void theSame_withRealProcesses(boolean isOutside, Operation end, @TempDir Path folder) {
-        assertStopped(isOutside, end, life -> {
+    void theSame_withRealProcesses(boolean isExternal, Operation end, @TempDir Path folder) {
+        assertStopped(isExternal, end, life -> {
             try (ChildJvm process = ChildJvm.start(
-                    DeadlyEndsTest.class, folder.resolve("life-" + life), url, "" + isOutside, end.name(), "" + life)) {
+                    DeadlyEndsTest.class, folder.resolve("life-" + life), url, "" + isExternal, end.name(), "" + life)) {
                 return process.waitFor(Duration.ofMinutes(2)).orElseThrow() == KILLED;
             }
         });
@@ -67,9 +67,9 @@ class DeadlyEndsTest {
         System.exit(0);
     }
 
-    private void assertStopped(boolean isOutside, Operation end, Predicate<Integer> diesInLife) {
+    private void assertStopped(boolean isExternal, Operation end, Predicate<Integer> diesInLife) {
         try (HikariDataSource pool = OutsideDatabase.open(url, 2);
-                GuardedParticipant repaired = open(pool, isOutside, gid -> {})) {
+                GuardedParticipant repaired = open(pool, isExternal, gid -> {})) {
             GIDS.forEach(gid -> BranchCalls.begin(repaired, gid, TRY, 1).join());
 
             assertThat(IntStream.rangeClosed(1, 7).takeWhile(diesInLife::test)).hasSize(5);
@@ -88,9 +88,9 @@ class DeadlyEndsTest {
 
     /** Repeats the calls in a new process until all are answered, or until it dies. */
     private static boolean dies(
-            String url, boolean isOutside, Operation end, int life, Consumer<HikariDataSource> kill) {
+            String url, boolean isExternal, Operation end, int life, Consumer<HikariDataSource> kill) {
         try (HikariDataSource pool = OutsideDatabase.open(url, 4);
-                GuardedParticipant process = open(pool, isOutside, gid -> {
+                GuardedParticipant process = open(pool, isExternal, gid -> {
                     long millis = gid.equals(DEADLY) ? 100 : 400;
                     new CompletableFuture<String>()
                             .completeOnTimeout(gid, millis, TimeUnit.MILLISECONDS)
@@ -109,9 +109,9 @@ class DeadlyEndsTest {
         }
     }
 
-    private static GuardedParticipant open(DataSource pool, boolean isOutside, Consumer<String> end) {
+    private static GuardedParticipant open(DataSource pool, boolean isExternal, Consumer<String> end) {
         TccSteps.End<String, String> local = (step, order, id) -> end.accept(step.gid());
-        GuardedParticipantBuilder<String> builder = isOutside
+        GuardedParticipantBuilder<String> builder = isExternal
                 ? GuardedParticipant.outside(
                         pool, PaymentSteps.TYPE, new Ends(end), OutsideGuarantee.repeatsAnswers(Duration.ofDays(1)))
                 : GuardedParticipant.on(pool, PaymentSteps.TYPE, TccSteps.of((step, order) -> "id", local, local));

@@ -64,8 +64,8 @@ class ForcedEndTest {
         }
     }
 
-    private GuardedParticipantBuilder<String> rooms(boolean isOutside) {
-        if (isOutside) {
+    private GuardedParticipantBuilder<String> rooms(boolean isExternal) {
+        if (isExternal) {
             OutsideSteps<String, Void> steps = new OutsideSteps<>() {
                 @Override
                 public @Nullable Void onTry(OutsideCall call, String room) {
@@ -96,10 +96,10 @@ class ForcedEndTest {
         "false, CONFIRM, true", "false, CANCEL, true", "false, CONFIRM, false",
         "true, CONFIRM, true", "true, CANCEL, true", "true, CANCEL, false"
     })
-    void workIsDoneOnce_byHandOrAfterARetry(boolean isOutside, Operation end, boolean byHand) throws Exception {
+    void workIsDoneOnce_byHandOrAfterARetry(boolean isExternal, Operation end, boolean byHand) throws Exception {
         database.setURL("jdbc:h2:mem:" + UUID.randomUUID() + ";WRITE_DELAY=0;DB_CLOSE_DELAY=-1");
         boolean commit = end == Operation.CONFIRM;
-        try (GuardedParticipant rooms = rooms(isOutside).asksNobody().open();
+        try (GuardedParticipant rooms = rooms(isExternal).asksNobody().open();
                 Tcc tcc = TccCoordinator.builder()
                         .log(SqlTxnLog.using(database))
                         .maxAttempts(1)

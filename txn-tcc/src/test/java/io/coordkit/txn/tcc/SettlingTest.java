@@ -130,9 +130,9 @@ class SettlingTest {
     }
 
     /** An admin without codecs, as in coordctl. */
-    private BranchAdmin tool(boolean isOutside) {
+    private BranchAdmin tool(boolean isExternal) {
         return GuardedParticipant.openAdmins(pool, null).stream()
-                .filter(each -> each.isOutside() == isOutside)
+                .filter(each -> each.isOutside() == isExternal)
                 .findFirst()
                 .orElseThrow();
     }

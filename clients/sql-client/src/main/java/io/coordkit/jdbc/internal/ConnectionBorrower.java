@@ -116,7 +116,7 @@ public final class ConnectionBorrower {
     }
 
     /** Returns connections during a {@link #pause}. Agroal would otherwise forget that of the caller's transaction. */
-    void apart(Runnable release) {
+    void releaseWhilePaused(Runnable release) {
         Runnable resume = pause();
         try {
             release.run();

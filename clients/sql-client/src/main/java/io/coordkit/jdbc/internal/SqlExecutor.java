@@ -324,7 +324,7 @@ public final class SqlExecutor {
         }
         Reservation mine = reservation.getAndSet(null);
         if (mine != null) {
-            connections.apart(mine.release());
+            connections.releaseWhilePaused(mine.release());
         }
     }
 }

@@ -21,7 +21,7 @@ final class SettingsChecks {
     private static final List<String> POOL_SIZES =
             List.of("hikari.maximum-pool-size", "tomcat.max-active", "dbcp2.max-total", "druid.max-active");
     private static final int POOL_FOR_LOCKS = 3;
-    private static final int POOL_FOR_SPARES = 7;
+    private static final int POOL_FOR_RESERVED = 7;
     private static final int HIKARI_POOL = 10;
 
     private final ApplicationSettings application;
@@ -105,11 +105,11 @@ final class SettingsChecks {
                         .property(POOL + key)
                         .map(Integer::parseInt)
                         .filter(number -> number > 0)
-                        .orElse(POOL_FOR_SPARES);
-                String remedy = "Set " + POOL + key + " to " + POOL_FOR_SPARES + " or more";
+                        .orElse(POOL_FOR_RESERVED);
+                String remedy = "Set " + POOL + key + " to " + POOL_FOR_RESERVED + " or more";
                 if (size < POOL_FOR_LOCKS && store.use() == Use.LOCKS) {
                     list.problem("Locks need a pool of " + POOL_FOR_LOCKS + " connections, but it has " + size, remedy);
-                } else if (size < POOL_FOR_SPARES) {
+                } else if (size < POOL_FOR_RESERVED) {
                     list.warn(
                             "A pool of " + size
                                     + " has no room for all spare connections. Threads that hold a connection while they wait for Coordkit can block each other",

@@ -159,7 +159,7 @@ public final class CoordinatorEngine implements AutoCloseable {
      *
      * @param decision completes with the database's decision; fails if the decision is unknown
      */
-    public <T> Outcome<T> alone(String gid, TxnStart start, T value, CompletionStage<TxnStatus> decision) {
+    public <T> Outcome<T> awaitOnePhase(String gid, TxnStart start, T value, CompletionStage<TxnStatus> decision) {
         runtime.observer().on(new CoordEvent.TxnBegan(gid, 1));
         TxnStatus decided;
         try {

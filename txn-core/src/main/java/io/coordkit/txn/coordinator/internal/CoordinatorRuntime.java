@@ -25,7 +25,7 @@ import java.util.function.DoubleSupplier;
  * @param retention how long finished transactions stay in the log
  * @param random gives numbers from 0 (inclusive) to 1 (exclusive), for the random part of waits
  * @param afterClose closes what was opened together with the coordinator
- * @param ownWritesAsCaller whether local work runs on its caller's thread
+ * @param localWorkAsCaller whether local work runs on its caller's thread
  */
 public record CoordinatorRuntime(
         LogOfKind log,
@@ -43,7 +43,7 @@ public record CoordinatorRuntime(
         Duration retention,
         DoubleSupplier random,
         Runnable afterClose,
-        boolean ownWritesAsCaller) {
+        boolean localWorkAsCaller) {
     public CoordinatorRuntime {
         participants = Map.copyOf(participants);
         replaced = Set.copyOf(replaced);

@@ -80,7 +80,7 @@ public interface DecisionWriter<T> {
                     throw e;
                 }
             };
-            if (runtime.ownWritesAsCaller()) {
+            if (runtime.localWorkAsCaller()) {
                 return runtime.threads().askAsCaller(limit -> write.apply(new CallerWork(writes, limit)), left);
             }
             LogContext context = LogContext.here(proposal.gid());

@@ -93,7 +93,7 @@ public final class EnlistedBranches {
      *
      * @throws TxnException if such a transaction has failed
      */
-    public void requireWhole() {
+    public void requireNoJoinedFailure() {
         if (broken != null) {
             throw broken;
         }

@@ -27,7 +27,7 @@ public final class ConnectionRule {
             return withManager(facts);
         }
         if (facts.has(Fact.OWN_WRITES)) {
-            return facts.has(Fact.WRAPPED) ? ownWritesBehindWrapper(facts) : unscoped(facts);
+            return facts.has(Fact.WRAPPED) ? localWorkBehindWrapper(facts) : unscoped(facts);
         }
         if (facts.has(Fact.STEP) && (followsHook(facts) || facts.has(Fact.FRAMEWORK_BORROWS_AS_CALLER))) {
             return facts.has(Fact.WRAPPED) ? Choice.CALLER_SCOPED_OR_JOINED : Choice.POOL_DIRECTLY;
@@ -53,7 +53,7 @@ public final class ConnectionRule {
         return isNeutralThread && !mayMissReserved ? Choice.POOL_DIRECTLY : Choice.POOL_BY_OTHER_THREAD;
     }
 
-    private static Choice ownWritesBehindWrapper(Facts facts) {
+    private static Choice localWorkBehindWrapper(Facts facts) {
         if (facts.has(Fact.MAYBE_IN_TRANSACTION)) {
             if (facts.has(Fact.HOOK) || facts.has(Fact.CONNECTION_SHARED)) {
                 return Choice.REFUSAL;

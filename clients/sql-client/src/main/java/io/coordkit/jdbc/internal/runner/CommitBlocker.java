@@ -263,8 +263,8 @@ public final class CommitBlocker {
      *
      * @throws SQLTransactionRollbackException if the transaction has ended, or the database would roll it back
      */
-    public void requireWhole() throws SQLTransactionRollbackException {
-        requireWhole(() -> own().dialect().requireCommittable(own()));
+    public void requireCommittable() throws SQLTransactionRollbackException {
+        requireCommittable(() -> own().dialect().requireCommittable(own()));
     }
 
     /** Asks the database whether it would commit, like {@link Dialect#requireCommittable}. */
@@ -273,8 +273,8 @@ public final class CommitBlocker {
         void run() throws SQLException;
     }
 
-    /** As {@link #requireWhole()}, but the caller's check asks the database. */
-    public void requireWhole(Check check) throws SQLTransactionRollbackException {
+    /** As {@link #requireCommittable()}, but the caller's check asks the database. */
+    public void requireCommittable(Check check) throws SQLTransactionRollbackException {
         requireOpen();
         try {
             check.run();

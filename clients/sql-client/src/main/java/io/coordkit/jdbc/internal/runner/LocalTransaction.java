@@ -184,7 +184,7 @@ public final class LocalTransaction {
         }
     }
 
-    /** Runs code on a connection of which nothing works after its return. Then checks as {@link #requireWhole}. */
+    /** Runs code on a connection of which nothing works after its return. Then checks as {@link #requireNotRolledBack}. */
     public <T> T lend(Code<T> code) throws SQLException {
         RestrictedConnection lent = new RestrictedConnection(sql.connection(), blocker, this, false);
         T result;
@@ -193,12 +193,12 @@ public final class LocalTransaction {
         } finally {
             lent.takeBack();
         }
-        requireWhole();
+        requireNotRolledBack();
         return result;
     }
 
     /** Fails if the code has caught a failure that has spoilt the transaction. Usually takes no round trip. */
-    public void requireWhole() throws SQLException {
+    public void requireNotRolledBack() throws SQLException {
         if (refusal != null) {
             throw refusal;
         }
@@ -211,13 +211,13 @@ public final class LocalTransaction {
     /** An aborted transaction refuses every statement, while its commit would report success. */
     private void requireNotAborted() throws SQLException {
         if (sql.dialect().mayRollBackSilently(sql.connection())) {
-            blocker.requireWhole(() -> sql.execute("SELECT 1"));
+            blocker.requireCommittable(() -> sql.execute("SELECT 1"));
         }
     }
 
     /** Checks the deferred constraints now, so that their failure is not one of the commit. */
     public void requireCommittable() throws SQLException {
-        blocker.requireWhole();
+        blocker.requireCommittable();
         isChecked = true;
     }
 
@@ -260,7 +260,7 @@ public final class LocalTransaction {
 
     void beforeCommit() throws SQLException {
         WorkGate.requireNotExpired();
-        requireWhole();
+        requireNotRolledBack();
         marks.clear();
         for (CommitBlocker.Check step : last) {
             step.run();
@@ -291,7 +291,7 @@ public final class LocalTransaction {
             return false;
         }
         switch (method) {
-            case "commit" -> end.commit(session, this::requireWhole);
+            case "commit" -> end.commit(session, this::requireNotRolledBack);
             case "rollback" -> end.rollback(session);
             default -> {
                 return false;

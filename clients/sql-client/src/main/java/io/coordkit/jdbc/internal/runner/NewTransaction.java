@@ -197,7 +197,7 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
         } finally {
             scope.end();
         }
-        local().requireWhole();
+        local().requireNotRolledBack();
     }
 
     @Override

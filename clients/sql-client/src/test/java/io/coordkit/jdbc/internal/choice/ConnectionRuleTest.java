@@ -54,7 +54,7 @@ class ConnectionRuleTest {
     }
 
     @Test
-    void ownWritesBehindAWrapper_neverTakeTheCallersConnectionUnchecked() {
+    void localWorkBehindAWrapper_neverTakesTheCallersConnectionUnchecked() {
         assertThat(possibleChoices("OWN_WRITES WRAPPED", ""))
                 .doesNotContain(Choice.POOL_DIRECTLY, Choice.CALLER_SCOPED_OR_JOINED, Choice.MANAGER);
     }

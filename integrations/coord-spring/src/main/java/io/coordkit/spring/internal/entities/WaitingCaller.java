@@ -12,7 +12,7 @@ public final class WaitingCaller {
     private WaitingCaller() {}
 
     /** Passes the own writes to {@code otherThread}, which runs them and waits a limited time for the log's record. */
-    public static <T> T await(Supplier<T> ownWrites, Function<Supplier<T>, T> otherThread) {
+    public static <T> T await(Supplier<T> localWork, Function<Supplier<T>, T> otherThread) {
         List<CallerEntities> sessions = CallerEntities.watch(
                 TransactionSynchronizationManager.getResourceMap().values());
         AtomicBoolean hasEnded = new AtomicBoolean();
@@ -22,7 +22,7 @@ public final class WaitingCaller {
                 List<Runnable> stops =
                         sessions.stream().map(CallerEntities::watchThisThread).toList();
                 try {
-                    return ownWrites.get();
+                    return localWork.get();
                 } finally {
                     stops.forEach(Runnable::run);
                     hasEnded.set(true);

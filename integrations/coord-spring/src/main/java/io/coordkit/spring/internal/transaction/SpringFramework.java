@@ -77,10 +77,10 @@ public class SpringFramework implements ApplicationFramework {
     }
 
     @Override
-    public <T> T awaitOwnWrites(Supplier<T> ownWrites, Function<Supplier<T>, T> otherThread) {
+    public <T> T awaitOwnWrites(Supplier<T> localWork, Function<Supplier<T>, T> otherThread) {
         return hasJdbc && OuterTransactions.HAS_HIBERNATE
-                ? WaitingCaller.await(ownWrites, otherThread)
-                : otherThread.apply(ownWrites);
+                ? WaitingCaller.await(localWork, otherThread)
+                : otherThread.apply(localWork);
     }
 
     @Override

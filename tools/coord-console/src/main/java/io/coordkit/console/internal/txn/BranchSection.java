@@ -35,14 +35,14 @@ public final class BranchSection implements Section, StoredValues {
 
     private static final List<String> STATES = List.of("attention");
 
-    private final boolean isOutside;
+    private final boolean isExternal;
     private final Supplier<List<BranchAdmin>> all;
 
     private record Found(BranchAdmin admin, BranchDetails branch) {}
 
     /** @param all is asked at each use, so it may connect late. Those of the other kind are ignored */
-    public BranchSection(boolean isOutside, Supplier<List<BranchAdmin>> all) {
-        this.isOutside = isOutside;
+    public BranchSection(boolean isExternal, Supplier<List<BranchAdmin>> all) {
+        this.isExternal = isExternal;
         this.all = all;
     }
 
@@ -63,7 +63,7 @@ public final class BranchSection implements Section, StoredValues {
 
     private List<BranchAdmin> admins() {
         return all.get().stream()
-                .filter(admin -> admin.isOutside() == isOutside)
+                .filter(admin -> admin.isOutside() == isExternal)
                 .toList();
     }
 
@@ -74,16 +74,16 @@ public final class BranchSection implements Section, StoredValues {
 
     @Override
     public String name() {
-        return name(isOutside);
+        return name(isExternal);
     }
 
-    static String name(boolean isOutside) {
-        return isOutside ? "outside" : "reservations";
+    static String name(boolean isExternal) {
+        return isExternal ? "outside" : "reservations";
     }
 
     @Override
     public String title() {
-        return isOutside ? "Outside branches" : "Reservations";
+        return isExternal ? "Outside branches" : "Reservations";
     }
 
     @Override
@@ -165,7 +165,7 @@ public final class BranchSection implements Section, StoredValues {
 
     @Override
     public Optional<ItemDetail> show(String id) {
-        return find(id).stream().findFirst().map(found -> BranchViews.detail(found.branch(), isOutside));
+        return find(id).stream().findFirst().map(found -> BranchViews.detail(found.branch(), isExternal));
     }
 
     @Override
@@ -186,7 +186,7 @@ public final class BranchSection implements Section, StoredValues {
     public ActionResult act(ActionRequest order) {
         String id = order.key();
         String name = "Branch '" + SecretMasking.hide(id) + "' ";
-        String show = TxnCommands.branch(isOutside, "show", id);
+        String show = TxnCommands.branch(isExternal, "show", id);
         List<Found> stored = find(id);
         if (stored.isEmpty()) {
             return new ActionResult(Kind.NOT_FOUND, name + "is not stored in this database");

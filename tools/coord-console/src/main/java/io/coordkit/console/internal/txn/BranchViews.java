@@ -65,7 +65,7 @@ final class BranchViews {
                 branch.takesResult());
     }
 
-    static ItemDetail detail(BranchDetails branch, boolean isOutside) {
+    static ItemDetail detail(BranchDetails branch, boolean isExternal) {
         RowCells facts = new RowCells().put("last error", branch.lastError());
         branch.keys().forEach((name, key) -> facts.put("key of " + name, key));
         facts.put("revision", branch.revision());
@@ -76,7 +76,7 @@ final class BranchViews {
                         new ItemDetail.Part("history", List.of("event"), lines("event", branch.history())),
                         new ItemDetail.Part(
                                 Advice.WHAT_TO_DO, List.of("advice"), lines("advice", branch.advice()), true)),
-                branch.problem().isEmpty() ? null : Runbook.ofBranch(isOutside),
+                branch.problem().isEmpty() ? null : Runbook.ofBranch(isExternal),
                 // Only Coordkit creates these details.
                 new Guide(cause(branch), branch.lastError(), timeline(branch), ((Advice.Source) branch).advices()));
     }

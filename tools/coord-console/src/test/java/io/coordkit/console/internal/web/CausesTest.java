@@ -131,11 +131,11 @@ class CausesTest {
     void branches_areCountedByCause(String kind) throws Exception {
         String database = database(kind);
         Copies copies = new Copies(database, COPIES);
-        for (boolean isOutside : List.of(false, true)) {
-            try (FailingBranch branch = new FailingBranch(database, isOutside, Operation.CONFIRM)) {
+        for (boolean isExternal : List.of(false, true)) {
+            try (FailingBranch branch = new FailingBranch(database, isExternal, Operation.CONFIRM)) {
                 Section section = branch.section();
                 assertThat(section.attention()).isEqualTo(AttentionSummary.NONE);
-                copies.ofBranch(isOutside ? "coordkit_tcc_outside" : "coordkit_tcc_guard", "order-1");
+                copies.ofBranch(isExternal ? "coordkit_tcc_outside" : "coordkit_tcc_guard", "order-1");
                 assertThat(section.act(new ActionRequest("stop", "order-1/1", "", "ada", "to check"))
                                 .kind())
                         .isEqualTo(ActionResult.Kind.DONE);

@@ -159,9 +159,9 @@ class ConsolePageTest extends InBrowser {
 
     @ParameterizedTest
     @CsvSource({"false, Reservations, CONFIRM, confirmed", "true, External branches, CANCEL, cancelled"})
-    void operator_settlesTheEndOfABranch_withoutAResult(boolean isOutside, String tab, Operation end, String state)
+    void operator_settlesTheEndOfABranch_withoutAResult(boolean isExternal, String tab, Operation end, String state)
             throws Exception {
-        try (FailingBranch branch = new FailingBranch(isOutside, end)) {
+        try (FailingBranch branch = new FailingBranch(isExternal, end)) {
             stop(branch, tab);
             browser.await("#steps", SettleChoice.of(end, true).text());
             browser.await("#steps", SettleChoice.of(end, false).text());

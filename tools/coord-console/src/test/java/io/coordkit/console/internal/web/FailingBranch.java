@@ -41,18 +41,18 @@ final class FailingBranch implements OutsideSteps<String, String>, AutoCloseable
     private final Operation failing;
     private final GuardedParticipant participant;
 
-    FailingBranch(boolean isOutside, Operation failing) {
-        this(Servers.shared().h2().createDatabase(Shop.newName()), isOutside, failing);
+    FailingBranch(boolean isExternal, Operation failing) {
+        this(Servers.shared().h2().createDatabase(Shop.newName()), isExternal, failing);
     }
 
-    FailingBranch(String database, boolean isOutside, Operation failing) {
+    FailingBranch(String database, boolean isExternal, Operation failing) {
         this.failing = failing;
         pool.setJdbcUrl(database);
         TccSteps<String, String> local = TccSteps.of(
                 (step, order) -> reserve(),
                 (step, order, id) -> end(CONFIRM, id),
                 (step, order, id) -> end(CANCEL, id));
-        GuardedParticipantBuilder<String> builder = isOutside
+        GuardedParticipantBuilder<String> builder = isExternal
                 ? GuardedParticipant.outside(pool, TYPE, this, OutsideGuarantee.repeatsAnswers(Duration.ofDays(1)))
                 : GuardedParticipant.on(pool, TYPE, local);
         participant = builder.asksNobody().open();

@@ -141,8 +141,8 @@ class RoutineRepeatsTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
-    void branch(boolean isOutside) throws Exception {
-        try (FailingBranch branch = new FailingBranch(isOutside, Operation.CONFIRM)) {
+    void branch(boolean isExternal) throws Exception {
+        try (FailingBranch branch = new FailingBranch(isExternal, Operation.CONFIRM)) {
             Section section = branch.section();
             String failing = seen(section, "order-1/1");
             while (section.attention().count() == 0) {

@@ -3,7 +3,7 @@ package io.coordkit.txn.twophase.internal.database;
 /**
  * The settings of a coordinator that change how it uses its connections.
  *
- * @param lazyBegin whether {@link XaServer#start} sends nothing, if the server allows that. If the connection is lost,
+ * @param lazyBegin whether {@link XaDialect#start} sends nothing, if the server allows that. If the connection is lost,
  *     the first statement of the branch then fails
  * @param lastResourceOnMySql whether branches on MySQL use {@link MySqlVotes}
  */

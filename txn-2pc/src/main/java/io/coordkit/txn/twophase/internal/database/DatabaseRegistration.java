@@ -46,7 +46,7 @@ final class DatabaseRegistration {
      * @param isNew true if this start has stored the database's name; false if an earlier start has
      */
     private record Facts(
-            XaServer server,
+            XaDialect server,
             TableCatalog tables,
             ResourceName name,
             MarkerRow marker,
@@ -95,7 +95,7 @@ final class DatabaseRegistration {
     }
 
     /** @throws TxnException if the database is not registered yet */
-    XaServer server() {
+    XaDialect server() {
         return facts().server();
     }
 
@@ -196,7 +196,7 @@ final class DatabaseRegistration {
     private Facts register(XaSession session) throws SQLException {
         int isolation = session.connection().getTransactionIsolation();
         XaSuitability.requireIsolation(isolation, database.name());
-        XaServer server = XaServer.of(session, database);
+        XaDialect server = XaDialect.of(session, database);
         server.check(session, database.name());
         TableCatalog tables = TableCatalog.of(session, schema);
         QualifiedTable names = table(tables, session, ResourceName.TABLE).table();
@@ -231,7 +231,7 @@ final class DatabaseRegistration {
                 database.name());
     }
 
-    private void requireRecovery(XaServer server, XaSession session) throws SQLException {
+    private void requireRecovery(XaDialect server, XaSession session) throws SQLException {
         try {
             server.inDoubt(session);
         } catch (XAException e) {

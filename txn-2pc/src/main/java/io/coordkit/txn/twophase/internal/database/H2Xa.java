@@ -23,7 +23,7 @@ import javax.transaction.xa.XAResource;
  * <p>For a branch that does not exist, H2's XA resource reports a successful rollback. So branches of other connections
  * are committed and rolled back by SQL statements, which report a missing branch.
  */
-final class H2Xa implements XaServer {
+final class H2Xa implements XaDialect {
     private static final int NOT_FOUND = 90129;
     private static final String PREFIX = "XID|" + BranchXid.FORMAT + "|";
     private static final SessionChanges SESSION_CHANGES = new SessionChanges(

@@ -36,7 +36,7 @@ import org.slf4j.LoggerFactory;
  * this lock, the process that opened the connection recognises it, even if another connection has got the same number
  * since.
  */
-final class MySqlXa implements XaServer {
+final class MySqlXa implements XaDialect {
     private static final Logger log = LoggerFactory.getLogger(MySqlXa.class);
     private static final String SCHEMA = "IF(@@lower_case_table_names = 0, SCHEMA(), LOWER(SCHEMA()))";
 
@@ -210,12 +210,12 @@ final class MySqlXa implements XaServer {
 
     @Override
     public List<BranchXid> inDoubt(XaSession session) throws XAException {
-        return XaServer.recover(session.xa());
+        return XaDialect.recover(session.xa());
     }
 
     @Override
     public boolean end(XaSession session, BranchXid xid, boolean commit) throws XAException {
-        return XaServer.endBy(session.xa(), xid, commit);
+        return XaDialect.endBy(session.xa(), xid, commit);
     }
 
     /**

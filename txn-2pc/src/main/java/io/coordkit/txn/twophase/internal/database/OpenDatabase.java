@@ -158,7 +158,7 @@ public final class OpenDatabase implements OwnDatabase {
      *
      * @throws TxnException if the database is not registered yet
      */
-    public XaServer server() {
+    public XaDialect server() {
         return registration.server();
     }
 

@@ -13,12 +13,12 @@ import org.jspecify.annotations.Nullable;
  *
  * @param xa the session's XA resource, or a wrapper that corrects its driver
  * @param forBody the session's connection, or such a wrapper
- * @param number the number of the connection, by which {@link XaServer#endHolder} finds it; after a restart, the server
+ * @param number the number of the connection, by which {@link XaDialect#endHolder} finds it; after a restart, the server
  *     may give the same number to another connection
- * @param token a random text that no other connection has, for {@link XaServer#endConnection}; empty if the server
+ * @param token a random text that no other connection has, for {@link XaDialect#endConnection}; empty if the server
  *     needs none
  * @param ownRole the statement that restores the role with which the connection was opened, see {@link
- *     XaServer#restoreRole}; empty if the server needs none
+ *     XaDialect#restoreRole}; empty if the server needs none
  * @param checkedPrepare null if the check of a branch needs a round trip of its own
  * @param beginsLazily whether a branch that may write begins with its first statement, see {@link
  *     CoordinatorOptions#lazyBegin}
@@ -26,7 +26,7 @@ import org.jspecify.annotations.Nullable;
  * @param flags null unless the server is MySQL or MariaDB
  */
 record PooledXa(
-        XaServer server,
+        XaDialect server,
         XaSession session,
         XAResource xa,
         Connection forBody,
@@ -38,7 +38,7 @@ record PooledXa(
         @Nullable DecidingCommit decidingCommit,
         @Nullable ReadOnlyFlags flags)
         implements XaPool.Member {
-    /** Does {@link XaServer#requireCommittable}, {@link XaServer#restoreRole} and the prepare in one round trip. */
+    /** Does {@link XaDialect#requireCommittable}, {@link XaDialect#restoreRole} and the prepare in one round trip. */
     @FunctionalInterface
     interface CheckedPrepare {
         /** Ends a check that takes longer than the time left, for example because it waits for a locked row. */

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * <p>Settings are changed only for one transaction. With some connection pools for PostgreSQL, such as PgBouncer, a
  * session may serve another application afterwards. The exception is {@link CoordinatorOptions#lazyBegin} on a direct connection.
  */
-final class PostgresXa implements XaServer {
+final class PostgresXa implements XaDialect {
     private static final Logger log = LoggerFactory.getLogger(PostgresXa.class);
     private static final SessionChanges SESSION_CHANGES = new SessionChanges(
             DatabaseKind.POSTGRESQL,
@@ -223,7 +223,7 @@ final class PostgresXa implements XaServer {
     @Override
     public boolean end(XaSession session, BranchXid xid, boolean commit) throws XAException, SQLException {
         try {
-            return XaServer.endBy(new PostgresXaResource(session), xid, commit);
+            return XaDialect.endBy(new PostgresXaResource(session), xid, commit);
         } catch (XAException e) {
             if (SqlFailureKind.of(e) == SqlFailureKind.NO_RIGHT) {
                 throw new SQLException(

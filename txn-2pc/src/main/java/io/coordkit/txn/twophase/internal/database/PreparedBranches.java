@@ -135,7 +135,7 @@ final class PreparedBranches {
      * @throws TxnException if the branch has not ended, or if that is unknown; call this method again
      */
     BranchReply settle(BranchXid xid, boolean commit, boolean forcibly, Supplier<BranchReply> unknown) {
-        XaServer server = registration.server();
+        XaDialect server = registration.server();
         try {
             return connections.run(free -> {
                 if (ends(free, xid, commit)) {
@@ -171,7 +171,7 @@ final class PreparedBranches {
      * there.
      */
     private boolean ends(XaSession free, BranchXid xid, boolean commit) throws SQLException, XAException {
-        XaServer server = registration.server();
+        XaDialect server = registration.server();
         try {
             boolean ended = server.end(free, xid, commit);
             if (ended) {

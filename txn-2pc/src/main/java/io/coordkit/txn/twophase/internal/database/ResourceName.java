@@ -36,7 +36,7 @@ public final class ResourceName {
     private final String key;
 
     /**
-     * @param schema see {@link XaServer#schemaName}. Its hash is a part of the key, so that a copy of the schema under
+     * @param schema see {@link XaDialect#schemaName}. Its hash is a part of the key, so that a copy of the schema under
      *     another name counts as another database
      * @param user the random id of a transaction log, for its coordinators; a fixed text for all participants
      */
@@ -49,9 +49,9 @@ public final class ResourceName {
 
     /**
      * Returns the user's entries in the connection's schema. If an owner is stored under the {@link
-     * XaServer#cutSchemaName cut name}, that name stays in use, because prepared branches may have that owner.
+     * XaDialect#cutSchemaName cut name}, that name stays in use, because prepared branches may have that owner.
      */
-    public static ResourceName in(Statements sql, XaServer server, QualifiedTable table, String user)
+    public static ResourceName in(Statements sql, XaDialect server, QualifiedTable table, String user)
             throws SQLException {
         Optional<String> schema = server.schemaName(sql);
         Optional<String> cut = server.cutSchemaName(sql);

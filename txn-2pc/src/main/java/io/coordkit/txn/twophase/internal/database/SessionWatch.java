@@ -14,11 +14,11 @@ import org.jspecify.annotations.Nullable;
  * are not noticed. As thread-safe as the connection.
  */
 final class SessionWatch {
-    private final XaServer server;
+    private final XaDialect server;
     private final Connection connection;
     private volatile boolean changed;
 
-    SessionWatch(Connection session, XaServer server) {
+    SessionWatch(Connection session, XaDialect server) {
         this.server = server;
         this.connection = watched(Connection.class, session);
     }

@@ -31,7 +31,7 @@ public final class XaBranch {
     private final BranchXid xid;
     private final Payload payload;
     private final Duration timeLeftAtBegin;
-    private final XaServer server;
+    private final XaDialect server;
     private final boolean readOnly;
     private final SessionWatch watch;
     private final CommitBlocker blocker;
@@ -232,9 +232,9 @@ public final class XaBranch {
                 return;
             }
             if (voteChecks && !blocker.hasSeenFailure()) { // after a failed statement, our error must name that failure
-                requireWhole(() -> {});
+                requireCommittable(() -> {});
             } else {
-                requireWhole(() -> server.requireCommittable(connection));
+                requireCommittable(() -> server.requireCommittable(connection));
                 guarded(() -> server.restoreRole(connection, watch.hasChanged()));
             }
             leaveActive(State.BODY_FINISHED);
@@ -409,9 +409,9 @@ public final class XaBranch {
      * the earlier writes, and would prepare only the later ones. After any failed statement, PostgreSQL would roll back
      * the branch when it is told to prepare or commit it, and report success.
      */
-    private void requireWhole(CommitBlocker.Check check) throws XAException {
+    private void requireCommittable(CommitBlocker.Check check) throws XAException {
         try {
-            blocker.requireWhole(check);
+            blocker.requireCommittable(check);
         } catch (SQLException e) {
             throw rolledBack(String.valueOf(e.getMessage()), e);
         }

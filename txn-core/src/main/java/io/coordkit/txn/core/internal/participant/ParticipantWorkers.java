@@ -33,7 +33,7 @@ import org.jspecify.annotations.Nullable;
  */
 public final class ParticipantWorkers {
     public static final int DEFAULT_THREADS = ParticipantSetting.THREADS.byDefault();
-    private static final Duration OUTSIDE_REPEAT_WAIT = Duration.ofSeconds(2);
+    private static final Duration EXTERNAL_RETRY_WAIT = Duration.ofSeconds(2);
 
     /** A share of its own, because the hanging calls may fill theirs. */
     private static final String OVERTAKING = "overtaking";
@@ -113,10 +113,10 @@ public final class ParticipantWorkers {
     private CompletableFuture<TryReply> answerOf(Job earlier, Supplier<CompletableFuture<TryReply>> repeat) {
         CompletableFuture<TryReply> answer = earlier.answer.copy();
         if (!callsLockTheirRow) {
-            threads(0).execute(OVERTAKING, () -> overtake(earlier, repeat, answer), OUTSIDE_REPEAT_WAIT, () -> {});
+            threads(0).execute(OVERTAKING, () -> overtake(earlier, repeat, answer), EXTERNAL_RETRY_WAIT, () -> {});
             threads(0)
                     .after(
-                            OUTSIDE_REPEAT_WAIT,
+                            EXTERNAL_RETRY_WAIT,
                             () -> answer.completeExceptionally(new ParticipantBusyException(
                                     earlier.call + ": an earlier call of this branch is still running", null)));
         }

@@ -29,9 +29,9 @@ import org.slf4j.LoggerFactory;
  *
  * @param <C> a call, which also names it in messages
  */
-public final class DeathCounter<C> {
+public final class CrashCounter<C> {
     private static final Duration MAX_CLOSE = Duration.ofSeconds(1);
-    private static final Logger log = LoggerFactory.getLogger(DeathCounter.class);
+    private static final Logger log = LoggerFactory.getLogger(CrashCounter.class);
 
     private final Counts<C> counts;
     private final Threads threads;
@@ -67,7 +67,7 @@ public final class DeathCounter<C> {
         void closed(List<C> calls);
     }
 
-    public DeathCounter(Counts<C> counts, Threads threads) {
+    public CrashCounter(Counts<C> counts, Threads threads) {
         this.counts = counts;
         this.threads = threads;
     }
@@ -94,11 +94,11 @@ public final class DeathCounter<C> {
         }
     }
 
-    private Admission decide(C call, int deaths) {
-        if (deaths >= CrashSuspects.MAX_DEATHS) {
+    private Admission decide(C call, int crashes) {
+        if (crashes >= CrashSuspects.MAX_DEATHS) {
             return Admission.STOPPED;
         }
-        return suspects.admit(call, deaths) ? Admission.COUNTED : Admission.NEEDS_TURN;
+        return suspects.admit(call, crashes) ? Admission.COUNTED : Admission.NEEDS_TURN;
     }
 
     private TryReply counted(C call, Supplier<TryReply> work) {

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
  * an id. A generator that loses its number replaces this whole object. So a position is never combined with another
  * number than the one for which it was claimed. Thread-safe.
  */
-final class WorkerNumber implements DelayedClaims.LeaseState {
+final class WorkerId implements DelayedClaims.LeaseState {
     private final String tag;
     private final WorkerLease lease;
     private final int worker;
@@ -49,11 +49,11 @@ final class WorkerNumber implements DelayedClaims.LeaseState {
     private record Loss(int worker, String reason, long lastUnit) {}
 
     /** Creates the first number of a generator. */
-    WorkerNumber(String tag, WorkerLease lease, SnowflakeOptions options, LongSupplier ticker, ClockWait clockWait) {
+    WorkerId(String tag, WorkerLease lease, SnowflakeOptions options, LongSupplier ticker, ClockWait clockWait) {
         this(tag, lease, options, ticker, clockWait, null);
     }
 
-    private WorkerNumber(
+    private WorkerId(
             String tag,
             WorkerLease lease,
             SnowflakeOptions options,
@@ -73,16 +73,16 @@ final class WorkerNumber implements DelayedClaims.LeaseState {
                         tag, worker, clock, lease.window(), options, ticker))
                 .orElse(null);
         this.positions = shared == null
-                ? new IdPositions(IssueWindow.of(lease.window(), options, ticker.getAsLong()), options, ticker)
+                ? new IdPositions(SnowflakeClock.of(lease.window(), options, ticker.getAsLong()), options, ticker)
                 : shared.positions();
         this.floor = previous == null ? 0 : layout.endOf(previous.lastUnit());
-        this.firstUnit = layout.units(Math.max(floor, positions.window().floor())) + 1;
+        this.firstUnit = layout.units(Math.max(floor, positions.clock().floor())) + 1;
         this.delayedClaims = new DelayedClaims(tag, worker, options, positions, this, ticker, clockWait);
     }
 
     /** Returns the number that continues after this lost one. */
-    WorkerNumber successor(WorkerLease next) {
-        return new WorkerNumber(tag, next, options, ticker, clockWait, requireNonNull(loss));
+    WorkerId successor(WorkerLease next) {
+        return new WorkerId(tag, next, options, ticker, clockWait, requireNonNull(loss));
     }
 
     int worker() {
@@ -122,7 +122,7 @@ final class WorkerNumber implements DelayedClaims.LeaseState {
 
     /** The time of a successor may begin only after a whole window. Callers fail at once instead of piling up. */
     private void requireBegun() {
-        if (previous != null && positions.window().nanosUntil(firstUnit, ticker.getAsLong()) > 0) {
+        if (previous != null && positions.clock().nanosUntil(firstUnit, ticker.getAsLong()) > 0) {
             throw exceptionFor(previous);
         }
     }

@@ -12,9 +12,9 @@ import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 
 /** Handles XA, the standard for distributed transactions, for one kind of database server. Thread-safe. */
-public interface XaServer {
+public interface XaDialect {
 
-    static XaServer of(Statements sql, XaDatabase database) throws SQLException {
+    static XaDialect of(Statements sql, XaDatabase database) throws SQLException {
         return switch (sql.dialect().kind()) {
             case H2 -> new H2Xa();
             case MYSQL -> MySqlXa.of(sql, database);

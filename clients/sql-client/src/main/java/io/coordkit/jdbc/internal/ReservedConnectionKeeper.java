@@ -19,7 +19,7 @@ import javax.sql.DataSource;
 import org.slf4j.LoggerFactory;
 
 /** Joins the {@link ReservedConnections} for the parts that a kit opens later. Stateless. */
-public final class KitSpares implements PoolReserve {
+public final class ReservedConnectionKeeper implements PoolReserve {
     private static final Duration MAX_WAIT = Duration.ofSeconds(2);
 
     /** Continues in the background if the database is slow, because a kit without declared parts starts without it. */
@@ -31,10 +31,10 @@ public final class KitSpares implements PoolReserve {
         try {
             Uninterruptibly.get(kept, MAX_WAIT);
         } catch (ExecutionException | TimeoutException e) {
-            LoggerFactory.getLogger(KitSpares.class).debug("The kit starts without spare connections", e);
+            LoggerFactory.getLogger(ReservedConnectionKeeper.class).debug("The kit starts without spare connections", e);
         }
         return () -> {
-            var unused = kept.thenAccept(shares -> shares.forEach(share -> client.apart(share.release())));
+            var unused = kept.thenAccept(shares -> shares.forEach(share -> client.releaseWhilePaused(share.release())));
         };
     }
 
@@ -61,7 +61,7 @@ public final class KitSpares implements PoolReserve {
             new SqlExecutor(client, "The database", ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE)
                     .once(session -> context.searchPath(client.source(), session));
         } catch (SQLException | RuntimeException e) { // the first part that needs the database reports this
-            LoggerFactory.getLogger(KitSpares.class).debug("The kit starts without knowing its schema", e);
+            LoggerFactory.getLogger(ReservedConnectionKeeper.class).debug("The kit starts without knowing its schema", e);
         }
     }
 }

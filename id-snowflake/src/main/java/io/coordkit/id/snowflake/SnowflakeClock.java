@@ -20,7 +20,7 @@ import java.time.Instant;
  * @param anchorTicks the ticker's value at that reading
  * @param freshNanos how long after a reading the wall clock must be read again
  */
-record IssueWindow(
+record SnowflakeClock(
         long floor, long lastUnit, long borrow, long unitNanos, long anchorNanos, long anchorTicks, long freshNanos) {
     private static final long NANOS_PER_MILLI = 1_000_000;
     private static final long READ_WALL_CLOCK_EVERY = Duration.ofMillis(100).toNanos();
@@ -31,12 +31,12 @@ record IssueWindow(
      * @param ticks the ticker's value after the store's answer. So this clock can be behind the store's clock by the
      *     duration of the call, but never ahead of it
      */
-    static IssueWindow of(WorkerWindow window, SnowflakeOptions options, long ticks) {
+    static SnowflakeClock of(WorkerWindow window, SnowflakeOptions options, long ticks) {
         SnowflakeLayout layout = options.layout();
         // Unit 0 is not used. Neither is a unit that an earlier owner of the worker number may have used in part. For a
         // fixed number, an earlier owner may have issued ids until a millisecond ago.
         long firstUnit = Math.max(1, options.unitsAt(window.from().minusMillis(1)) + 1);
-        return new IssueWindow(
+        return new SnowflakeClock(
                 layout.endOf(firstUnit - 1),
                 Math.min(layout.lastUnit(), options.unitsAt(window.until())),
                 options.borrow().toMillis() / layout.unit().toMillis(),
@@ -56,9 +56,9 @@ record IssueWindow(
      * @param used the latest time unit in which ids may have been issued. It is in the future if the wall clock was set
      *     back
      */
-    IssueWindow onWallClock(long used) {
+    SnowflakeClock onWallClock(long used) {
         long ahead = Math.max(0, used - units(anchorTicks));
-        return new IssueWindow(floor, lastUnit, ahead, unitNanos, anchorNanos, anchorTicks, READ_WALL_CLOCK_EVERY);
+        return new SnowflakeClock(floor, lastUnit, ahead, unitNanos, anchorNanos, anchorTicks, READ_WALL_CLOCK_EVERY);
     }
 
     /**
@@ -72,11 +72,11 @@ record IssueWindow(
      * @param ticks the ticker's value after the renewal
      * @param issuedUnit the time unit of the last claimed position
      */
-    IssueWindow renewed(WorkerWindow window, SnowflakeOptions options, long before, long ticks, long issuedUnit) {
-        IssueWindow next = of(window, options, ticks);
+    SnowflakeClock renewed(WorkerWindow window, SnowflakeOptions options, long before, long ticks, long issuedUnit) {
+        SnowflakeClock next = of(window, options, ticks);
         long clock = forwardFrom(next.anchorNanos, next.anchorNanos + (ticks - before), ticks);
         long ahead = Math.max(next.borrow, issuedAhead(clock, ticks, issuedUnit));
-        return new IssueWindow(next.floor, next.lastUnit, ahead, unitNanos, clock, ticks, freshNanos);
+        return new SnowflakeClock(next.floor, next.lastUnit, ahead, unitNanos, clock, ticks, freshNanos);
     }
 
     /**
@@ -88,12 +88,12 @@ record IssueWindow(
      * @param ticks the ticker's value after the reading
      * @param issuedUnit the time unit of the last claimed position
      */
-    IssueWindow following(Instant wall, SnowflakeOptions options, long before, long ticks, long issuedUnit) {
+    SnowflakeClock following(Instant wall, SnowflakeOptions options, long before, long ticks, long issuedUnit) {
         long read = nanosSinceEpoch(wall, options);
         // The wall clock is read in whole milliseconds.
         long clock = forwardFrom(read, read + NANOS_PER_MILLI - 1 + (ticks - before), ticks);
         long ahead = issuedAhead(clock, ticks, issuedUnit);
-        return new IssueWindow(floor, lastUnit, ahead, unitNanos, clock, ticks, freshNanos);
+        return new SnowflakeClock(floor, lastUnit, ahead, unitNanos, clock, ticks, freshNanos);
     }
 
     /** Returns how many units the last issued id is ahead of a new reading of the clock, or 0 if it is not ahead. */

@@ -65,7 +65,7 @@ import org.springframework.transaction.support.TransactionTemplate;
 @Tag("one-boot")
 @Tag("extended")
 @CoordkitServers
-class OwnWritesTest {
+class LocalWorkProtectionTest {
     private static final Duration LIMIT = Duration.ofSeconds(2);
     private static final String NORTH =
             "CREATE SCHEMA north CREATE TABLE sale (tenant TEXT DEFAULT 'north') INHERITS (public.sale)";
