@@ -1,19 +1,18 @@
 package io.coordkit.internal.classpath;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.logging.Causes;
 import java.io.IOException;
 import java.net.JarURLConnection;
 import java.net.URL;
 import java.security.CodeSource;
 import java.util.Arrays;
 import java.util.Collections;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.jar.JarFile;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 
 /**
  * Explains a {@link LinkageError}. It occurs if the application's build has chosen a version of a library that another
@@ -21,7 +20,6 @@ import java.util.stream.Stream;
  */
 public final class VersionConflict {
 
-    private static final int MAX_CAUSES = 20;
 
     /** The class of the missing member, as in {@code 'void io.vertx.core.Vertx.close(int)'}. */
     private static final Pattern OWNER = Pattern.compile("([\\w.$]+)\\.[\\w$<>]+\\(");
@@ -33,10 +31,7 @@ public final class VersionConflict {
 
     /** Returns the explanation if the failure or one of its causes is a linkage error. */
     public static Optional<ConfigurationException> in(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .limit(MAX_CAUSES)
-                .filter(LinkageError.class::isInstance)
-                .findFirst()
+        return Causes.first(LinkageError.class, failure)
                 .map(VersionConflict::explain);
     }
 

@@ -8,7 +8,6 @@ import org.jspecify.annotations.Nullable;
  * Two failures are the same if their root causes have the same class and the same place in the code. Thread-safe.
  */
 public final class StackTraces {
-    private static final int MAX_CAUSES = 20;
 
     private final Throttle.PerKey shown;
 
@@ -35,10 +34,7 @@ public final class StackTraces {
     }
 
     private static String origin(Throwable failure) {
-        Throwable root = failure;
-        for (int i = 0; i < MAX_CAUSES && root.getCause() != null; i++) {
-            root = root.getCause();
-        }
+        Throwable root = Causes.root(failure);
         StackTraceElement[] frames = root.getStackTrace();
         return root.getClass().getName() + (frames.length == 0 ? "" : " " + frames[0]);
     }

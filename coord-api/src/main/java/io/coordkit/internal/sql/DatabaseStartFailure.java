@@ -3,7 +3,9 @@ package io.coordkit.internal.sql;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
+import io.coordkit.internal.logging.Causes;
 import java.sql.SQLException;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -21,10 +23,9 @@ public final class DatabaseStartFailure {
      * @param failure the exception of the driver, the pool or a library
      */
     public static CoordException of(String database, Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof CoordException known) {
-                return known;
-            }
+        Optional<CoordException> known = Causes.first(CoordException.class, failure);
+        if (known.isPresent()) {
+            return known.get();
         }
         String reason = SqlFailureKind.reason(failure);
         if (isFromShardingSphere(failure)) { // the usual remedy would blame the tables

@@ -1,10 +1,9 @@
 package io.coordkit.internal.sql;
 
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.SecretMasking;
 import java.sql.SQLException;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /** What a failure of a database means. Each {@link Dialect} knows its own codes, and this class the standard ones. */
@@ -73,17 +72,12 @@ public enum SqlFailureKind {
 
     /** Returns the first {@link SQLException} among the failure and its causes. */
     public static Optional<SQLException> cause(@Nullable Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (cause instanceof SQLException sql) {
-                return Optional.of(sql);
-            }
-        }
-        return Optional.empty();
+        return Causes.first(SQLException.class, failure);
     }
 
     /** Returns the name of the server's setting, if that time limit has caused the failure or one of its causes. */
     public static Optional<String> exceededLimit(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+        return Causes.chain(failure)
                 .filter(SQLException.class::isInstance)
                 .flatMap(
                         cause -> Dialect.all().flatMap(dialect -> dialect.exceededLimit((SQLException) cause).stream()))

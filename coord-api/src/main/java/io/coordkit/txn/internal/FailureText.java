@@ -1,6 +1,7 @@
 package io.coordkit.txn.internal;
 
 import io.coordkit.CoordException;
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.internal.sql.SqlFailureKind;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Objects;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 
 /**
@@ -24,7 +24,6 @@ import javax.transaction.xa.XAException;
  * add to their messages. But a message can still quote a value, so the line is not for remote callers.
  */
 public final class FailureText {
-    static final int MAX_CAUSES = 20;
 
     /** Enough for our own advice, which follows the database's words in some of these exceptions. */
     private static final int MAX_SQL_TEXT_LENGTH = 500;
@@ -37,8 +36,7 @@ public final class FailureText {
 
     /** Returns the line. Use {@link LogText#brief(String)} to limit its length. */
     public static String of(Throwable failure) {
-        List<Throwable> chain = Stream.iterate(LogText.printable(failure), Objects::nonNull, Throwable::getCause)
-                .limit(MAX_CAUSES)
+        List<Throwable> chain = Causes.chain(LogText.printable(failure))
                 .filter(each -> !isWrapper(each))
                 .toList();
         Throwable outer = chain.isEmpty() ? failure : chain.get(0);

@@ -1,6 +1,7 @@
 package io.coordkit.txn.internal;
 
 import io.coordkit.CoordException;
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.InquiryEndpoint;
@@ -10,7 +11,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 
@@ -71,7 +71,7 @@ public final class NamedLogs {
                         answer.complete(reply);
                         return;
                     }
-                    failures.put(name, cause(failure));
+                    failures.put(name, Causes.unwrap(failure));
                     if (failures.size() == logs.size()) {
                         answer.completeExceptionally(unanswered(inquiry, failures));
                     }
@@ -102,10 +102,6 @@ public final class NamedLogs {
     }
 
     private static boolean isForeign(Throwable failure) {
-        return cause(failure) instanceof TxnException refusal && refusal.kind() == CoordException.Kind.NOT_CONFIGURED;
-    }
-
-    private static Throwable cause(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        return Causes.unwrap(failure) instanceof TxnException refusal && refusal.kind() == CoordException.Kind.NOT_CONFIGURED;
     }
 }

@@ -1,6 +1,7 @@
 package io.coordkit.txn.internal;
 
 import io.coordkit.CoordException.Kind;
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.internal.logging.StackTraces;
@@ -8,12 +9,10 @@ import io.coordkit.internal.logging.Throttle;
 import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.TxnException;
 import java.sql.SQLException;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 
 /**
@@ -67,13 +66,13 @@ public final class ServerFailures {
 
     /** Returns the class and SQL state of the first exception in the chain of causes that has an SQL state. */
     public static Optional<String> ofDatabase(Throwable failure) {
-        return chain(failure)
+        return Causes.chain(failure)
                 .flatMap(each -> sqlState(each).map(state -> name(each) + ", SQL state " + state).stream())
                 .findFirst();
     }
 
     private static Optional<String> reported(Throwable failure) {
-        return chain(failure)
+        return Causes.chain(failure)
                 .flatMap(each ->
                         REPORTED.matcher(String.valueOf(each.getMessage())).results())
                 .map(match -> match.group(1))
@@ -81,11 +80,7 @@ public final class ServerFailures {
     }
 
     private static String rootName(Throwable failure) {
-        return name(chain(failure).reduce(failure, (above, below) -> below));
-    }
-
-    private static Stream<Throwable> chain(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause).limit(FailureText.MAX_CAUSES);
+        return name(Causes.root(failure));
     }
 
     /** As {@link #forCaller}, but a log that rejects the query says why. That reason tells which setting is wrong. */

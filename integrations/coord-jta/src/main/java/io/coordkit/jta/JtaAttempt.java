@@ -1,6 +1,7 @@
 package io.coordkit.jta;
 
 import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.pool.EnlistingPool;
 import io.coordkit.txn.RefusedException;
@@ -165,7 +166,7 @@ final class JtaAttempt {
             throw checked;
         }
         if (!(failure instanceof RefusedException)
-                && Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                && Causes.chain(failure)
                         .anyMatch(cause -> cause.getClass().getName().equals(OPTIMISTIC))) {
             throw new SQLTransactionRollbackException(
                     "Another transaction was in the way: " + failure, "40001", failure);

@@ -4,6 +4,7 @@ import io.coordkit.config.Settings;
 import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.internal.concurrent.CallTimeouts;
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.lock.LockGuarantee;
 import io.coordkit.lock.LockGuarantees;
 import io.coordkit.lock.internal.backend.TryGate;
@@ -27,7 +28,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
@@ -241,15 +241,10 @@ final class ZooKeeperLockBackend implements LockBackend {
             if (failure == null) {
                 copy.complete(value);
             } else {
-                copy.completeExceptionally(cause(failure));
+                copy.completeExceptionally(Causes.unwrap(failure));
             }
         });
         return limit.limit(copy);
-    }
-
-    private static Throwable cause(Throwable failure) {
-        Throwable cause = failure.getCause();
-        return failure instanceof CompletionException && cause != null ? cause : failure;
     }
 
     /**

@@ -53,7 +53,7 @@ class InternalPackagesTest {
 
             // Integrations.
             modules("coord-codecs").mayUse("txn.internal"),
-            modules("coord-jta").mayUse("internal.framework internal.sql jdbc.internal.pool"),
+            modules("coord-jta").mayUse("internal.framework internal.logging internal.sql jdbc.internal.pool"),
             modules("coord-kafka").mayUse("internal.assembly outbox.internal txn.outbox.internal"),
             modules("coord-spring").mayUse("internal internal.assembly internal.framework internal.hook internal.sql"),
             modules("coord-spring").mayUse("id.internal lock.internal lock.internal.engine txn.internal"),

@@ -3,6 +3,7 @@ package io.coordkit.ctl;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.console.internal.section.ActionResult;
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.lock.LockTimeoutException;
 import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.redis.internal.RedisFailure;
@@ -44,11 +45,6 @@ final class ExitCode {
 
     /** The library reports a wrong password for Redis as an unreachable store. */
     private static boolean isRefusedByRedis(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (RedisFailure.isRefusedLogin(String.valueOf(cause.getMessage()))) {
-                return true;
-            }
-        }
-        return false;
+        return Causes.chain(failure).anyMatch(cause -> RedisFailure.isRefusedLogin(String.valueOf(cause.getMessage())));
     }
 }

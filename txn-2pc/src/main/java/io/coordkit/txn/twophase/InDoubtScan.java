@@ -2,6 +2,7 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.CoordException;
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Runbook;
 import io.coordkit.internal.logging.Throttle;
@@ -26,7 +27,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.Executor;
@@ -292,7 +292,7 @@ final class InDoubtScan {
 
     private static String reason(@Nullable Throwable failure) {
         Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+                failure == null ? null : Causes.unwrap(failure);
         return cause == null || cause.getMessage() == null ? String.valueOf(cause) : cause.getMessage();
     }
 }

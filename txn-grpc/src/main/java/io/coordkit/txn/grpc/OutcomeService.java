@@ -1,5 +1,6 @@
 package io.coordkit.txn.grpc;
 
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.txn.grpc.v1.OutcomeAnswer;
 import io.coordkit.txn.grpc.v1.OutcomeQuestion;
 import io.coordkit.txn.grpc.v1.OutcomesGrpc;
@@ -15,7 +16,6 @@ import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.time.Instant;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -54,9 +54,7 @@ final class OutcomeService extends OutcomesGrpc.OutcomesImplBase {
         }
         home.ask(inquiry).whenComplete((reply, failure) -> {
             if (failure != null) {
-                Throwable cause = failure instanceof CompletionException && failure.getCause() != null
-                        ? failure.getCause()
-                        : failure;
+                Throwable cause = Causes.unwrap(failure);
                 failures.report("Inquiry gid=" + inquiry.gid() + " branch=" + inquiry.branch(), cause);
                 answer.onError(Status.UNKNOWN
                         .withDescription(ServerFailures.forOutcomeQuery(cause))

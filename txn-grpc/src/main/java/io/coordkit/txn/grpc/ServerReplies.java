@@ -1,5 +1,6 @@
 package io.coordkit.txn.grpc;
 
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Remedy;
 import io.coordkit.txn.internal.ClosingException;
@@ -10,7 +11,6 @@ import io.grpc.StatusException;
 import io.grpc.stub.ServerCallStreamObserver;
 import io.grpc.stub.StreamObserver;
 import java.util.Map;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -51,9 +51,7 @@ final class ServerReplies {
         }
         stage.thenApply(reply -> requireReply(reply, call)).whenComplete((reply, failure) -> {
             if (failure != null) {
-                Throwable cause = failure instanceof CompletionException && failure.getCause() != null
-                        ? failure.getCause()
-                        : failure;
+                Throwable cause = Causes.unwrap(failure);
                 failures.report(call, cause);
                 if (cause instanceof ClosingException) {
                     answer.onError(RefusalStatuses.closing());

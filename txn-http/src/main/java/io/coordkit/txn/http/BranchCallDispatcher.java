@@ -1,5 +1,6 @@
 package io.coordkit.txn.http;
 
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.LogContext;
 import io.coordkit.internal.logging.Remedy;
 import io.coordkit.txn.internal.ClosingException;
@@ -18,7 +19,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -59,7 +59,7 @@ final class BranchCallDispatcher {
         Object kind = List.of(call.operation(), call.attempt() > 1);
         return reply(endpoint.mayBlock() ? callThreads.call(call.participant(), kind, served) : here(served))
                 .thenApply(reply -> HttpAnswer.to(call, reply))
-                .exceptionally(failure -> context.call(() -> failed(call, cause(failure))));
+                .exceptionally(failure -> context.call(() -> failed(call, Causes.unwrap(failure))));
     }
 
     private HttpAnswer failed(BranchCall call, Throwable cause) {
@@ -98,7 +98,7 @@ final class BranchCallDispatcher {
         Supplier<CompletionStage<InquiryReply>> work = () -> context.call(() -> home.ask(inquiry));
         return reply(inquiryThreads.call(inquiry.origin().home(), HttpProtocol.INQUIRE, work))
                 .thenApply(reply -> HttpAnswer.to(inquiry, reply))
-                .exceptionally(failure -> failed(inquiry, cause(failure)));
+                .exceptionally(failure -> failed(inquiry, Causes.unwrap(failure)));
     }
 
     private HttpAnswer failed(Inquiry inquiry, Throwable cause) {
@@ -115,10 +115,6 @@ final class BranchCallDispatcher {
     /** Calls an endpoint that never blocks. */
     static <T> CompletionStage<T> here(Supplier<T> call) {
         return CompletableFuture.supplyAsync(call, Runnable::run);
-    }
-
-    static Throwable cause(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     private static List<String> names(Map<String, ?> endpoints) {

@@ -1,5 +1,6 @@
 package io.coordkit.txn.http;
 
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.LogContext;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.internal.ServedDestinations;
@@ -36,7 +37,7 @@ final class MessageDispatcher {
                 .deliver(message, context)
                 .thenApply(delivered -> repeat.apply(HttpAnswer.done()))
                 .exceptionally(failure -> {
-                    Throwable cause = BranchCallDispatcher.cause(failure);
+                    Throwable cause = Causes.unwrap(failure);
                     context.run(() -> failures.report(message, cause));
                     return BranchCallDispatcher.unanswered("destination", cause, repeat);
                 });

@@ -1,5 +1,6 @@
 package io.coordkit.txn.http;
 
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.LogContext;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
@@ -72,7 +73,7 @@ final class SagaCallDispatcher {
         CompletionStage<TryReply> reply = BranchCallDispatcher.reply(
                 endpoint.mayBlock() ? threads.call(participant, kind, work) : BranchCallDispatcher.here(work));
         return reply.thenApply(HttpAnswer::vote).thenApply(repeat).exceptionally(failure -> {
-            Throwable cause = BranchCallDispatcher.cause(failure);
+            Throwable cause = Causes.unwrap(failure);
             context.run(() -> failures.report(call, cause));
             return BranchCallDispatcher.unanswered("participant", cause, repeat);
         });

@@ -3,6 +3,7 @@ package io.coordkit.txn.outbox;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.admission.CallLimit;
 import io.coordkit.internal.admission.SharedPool;
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.LogContext;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.outbox.AsyncDestination;
@@ -13,7 +14,6 @@ import io.coordkit.outbox.internal.MessageHeaders;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -89,7 +89,7 @@ final class DeliveryAttempt {
     private void send(Message message) throws Exception {
         if (target.destination() instanceof AsyncDestination async) {
             stage = inContext(message, () -> AttachedStages.send(async, message));
-            var unused = stage.whenComplete((result, failure) -> answered(unwrapped(failure)));
+            var unused = stage.whenComplete((result, failure) -> answered(failure == null ? null : Causes.unwrap(failure)));
             unused = batch.givenUp.thenRun(() -> answered(new TimeoutException()));
             if (!target.freesThreads()) {
                 answer.get();
@@ -109,10 +109,6 @@ final class DeliveryAttempt {
         AttachedStages.deliver(target.destination(), message);
         WorkGate.requireNotExpired();
         return true;
-    }
-
-    private static @Nullable Throwable unwrapped(@Nullable Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     private void answered(@Nullable Throwable failure) {

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.Codec;
@@ -20,7 +21,6 @@ import java.io.IOException;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.Callable;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -179,7 +179,7 @@ final class TccEnlistment implements TccTransaction {
         }
         if (outcome instanceof Outcome.Aborted<T> aborted) {
             // A future wraps the failure of a call on another thread.
-            Throwable passedOn = failure instanceof CompletionException ? failure.getCause() : failure;
+            Throwable passedOn = Causes.unwrap(failure);
             return passedOn instanceof TryFailedException && passedOn.equals(failedCall)
                     ? Optional.of(new Outcome.Aborted<>(gid(), aborted.reason()))
                     : Optional.empty();

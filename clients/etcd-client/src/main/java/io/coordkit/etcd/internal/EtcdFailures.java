@@ -3,6 +3,7 @@ package io.coordkit.etcd.internal;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.classpath.VersionConflict;
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.LogText;
 import io.etcd.jetcd.common.exception.ErrorCode;
 import io.etcd.jetcd.common.exception.EtcdException;
@@ -131,7 +132,7 @@ public final class EtcdFailures {
             return "no answer within " + LogText.duration(limit);
         }
         StringBuilder text = new StringBuilder(LogText.brief(root));
-        for (Throwable cause = root.getCause(); cause != null; cause = cause.getCause()) {
+        for (Throwable cause : Causes.chain(root.getCause()).toList()) {
             String line = LogText.brief(cause);
             if (text.indexOf(line) < 0) {
                 text.append(": ").append(line);

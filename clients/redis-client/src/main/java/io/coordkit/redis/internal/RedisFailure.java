@@ -1,6 +1,7 @@
 package io.coordkit.redis.internal;
 
 import io.coordkit.BackendUnreachableException;
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.LogText;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
@@ -45,12 +46,7 @@ public final class RedisFailure {
      * script has then changed nothing, so it can be repeated.
      */
     public static boolean isFromReplica(Throwable failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (REFUSED_WRITE.matcher(String.valueOf(cause.getMessage())).find()) {
-                return true;
-            }
-        }
-        return false;
+        return Causes.chain(failure).anyMatch(cause -> REFUSED_WRITE.matcher(String.valueOf(cause.getMessage())).find());
     }
 
     /**
@@ -58,10 +54,7 @@ public final class RedisFailure {
      * innermost cause, or {@link #SILENCE} for a timeout.
      */
     public static String reason(Throwable failure) {
-        Throwable root = failure;
-        while (!(root instanceof BackendUnreachableException) && root.getCause() != null) {
-            root = root.getCause();
-        }
+        Throwable root = Causes.chain(failure).filter(BackendUnreachableException.class::isInstance).findFirst().orElseGet(() -> Causes.root(failure));
         if (root instanceof TimeoutException) {
             return SILENCE;
         }

@@ -2,6 +2,7 @@ package io.coordkit.redis.lettuce;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.internal.concurrent.SharedTimer;
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.redis.internal.RedisFailure;
 import io.lettuce.core.RedisCommandExecutionException;
@@ -10,7 +11,6 @@ import io.lettuce.core.RedisException;
 import java.time.Duration;
 import java.util.concurrent.CancellationException;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
@@ -58,15 +58,13 @@ final class LettuceFailure {
     }
 
     private static boolean isFromServer(Throwable failure) {
-        return failure instanceof RedisCommandExecutionException
-                || (failure instanceof CompletionException
-                        && failure.getCause() instanceof RedisCommandExecutionException);
+        return Causes.unwrap(failure) instanceof RedisCommandExecutionException;
     }
 
     /** Converts a failure to the exception with which calls of a connection fail. */
     static BackendUnreachableException converted(Throwable failure) {
         Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+                Causes.unwrap(failure);
         String reason = reason(failure);
         // Lettuce cancels the calls of a connection that is closed. A fence passes this cause on to its caller.
         return new BackendUnreachableException(

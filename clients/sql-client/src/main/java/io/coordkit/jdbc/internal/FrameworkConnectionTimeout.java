@@ -1,6 +1,7 @@
 package io.coordkit.jdbc.internal;
 
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.StatementSetting;
@@ -10,9 +11,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -72,7 +71,7 @@ public final class FrameworkConnectionTimeout extends LimitedStatements {
      */
     public void explainTimeout(Exception failure) throws SQLTimeoutException {
         boolean isTimeout = SqlFailureKind.of(failure) == SqlFailureKind.LOST_CONNECTION
-                && Stream.<Throwable>iterate(failure, Objects::nonNull, Throwable::getCause)
+                && Causes.chain(failure)
                         .anyMatch(SocketTimeoutException.class::isInstance);
         if (isTimeout && isLost) {
             try {

@@ -5,6 +5,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.config.internal.TlsKeys;
+import io.coordkit.internal.logging.Causes;
 import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.SocketException;
@@ -76,7 +77,7 @@ final class ZooKeeperTls {
                             + ca.map(file -> "'" + file + "' ").orElse("(not set) ") + "or "
                             + settings.fullKey(keyStart) + "keystore "
                             + keyStore.map(file -> "'" + file + "' ").orElse("(not set) ") + "cannot be used: "
-                            + root(e).getMessage(),
+                            + Causes.root(e).getMessage(),
                     e);
         }
         return config;
@@ -103,11 +104,11 @@ final class ZooKeeperTls {
                 }
             }
         } catch (SSLContextException e) {
-            throw new ConfigurationException(address + " cannot be used: " + root(e).getMessage(), e);
+            throw new ConfigurationException(address + " cannot be used: " + Causes.root(e).getMessage(), e);
         }
         if (!refusals.isEmpty()) {
             throw new BackendUnreachableException(
-                    address + " cannot be used: " + root(refusals.get(0)).getMessage(), refusals.get(0));
+                    address + " cannot be used: " + Causes.root(refusals.get(0)).getMessage(), refusals.get(0));
         }
     }
 
@@ -131,7 +132,7 @@ final class ZooKeeperTls {
             socket.getOutputStream().write("ruok".getBytes(StandardCharsets.US_ASCII));
             socket.getInputStream().read();
         } catch (SocketException | SSLHandshakeException e) {
-            if (root(e) instanceof GeneralSecurityException) {
+            if (Causes.root(e) instanceof GeneralSecurityException) {
                 throw e; // this client does not trust the server
             }
             // A server that refuses the client closes the connection at once, and its reason may be lost.
@@ -140,13 +141,5 @@ final class ZooKeeperTls {
             refusal.addSuppressed(e);
             throw refusal;
         }
-    }
-
-    private static Throwable root(Throwable failure) {
-        Throwable cause = failure;
-        while (cause.getCause() != null) {
-            cause = cause.getCause();
-        }
-        return cause;
     }
 }

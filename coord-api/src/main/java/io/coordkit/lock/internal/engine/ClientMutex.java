@@ -1,5 +1,6 @@
 package io.coordkit.lock.internal.engine;
 
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockTimeoutException;
@@ -177,9 +178,7 @@ final class ClientMutex implements Mutex, AsyncAttempt {
     private static void undelivered(CompletableFuture<Hold> promise, @Nullable Throwable failure) {
         if (failure != null) {
             promise.completeExceptionally(
-                    failure instanceof CompletionException && failure.getCause() != null
-                            ? failure.getCause()
-                            : failure);
+                    Causes.unwrap(failure));
         }
     }
 

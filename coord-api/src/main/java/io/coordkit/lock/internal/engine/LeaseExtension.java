@@ -1,6 +1,7 @@
 package io.coordkit.lock.internal.engine;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockUnreachableException;
@@ -42,7 +43,7 @@ final class LeaseExtension {
                 .inTurn(this::send)
                 .<Void>handle((done, failure) -> {
                     if (failure != null) {
-                        throw failed(hold, StoreFailures.unwrap(failure));
+                        throw failed(hold, Causes.unwrap(failure));
                     }
                     hold.check();
                     return null;

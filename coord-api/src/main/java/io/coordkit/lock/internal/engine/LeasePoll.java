@@ -1,5 +1,6 @@
 package io.coordkit.lock.internal.engine;
 
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.lock.spi.Candidacy;
 import java.time.Duration;
 import java.util.Optional;
@@ -42,7 +43,7 @@ final class LeasePoll {
             loss.ifPresent(state::lose);
             dueAt = sentAt + interval.toNanos();
             maySend = true;
-        } else if (!(StoreFailures.unwrap(error) instanceof UnsupportedOperationException)) {
+        } else if (!(Causes.unwrap(error) instanceof UnsupportedOperationException)) {
             request.callFailed("poll", error);
             maySend = true;
         }

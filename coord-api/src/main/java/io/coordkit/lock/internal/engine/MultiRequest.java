@@ -1,5 +1,6 @@
 package io.coordkit.lock.internal.engine;
 
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockException;
@@ -95,7 +96,7 @@ public final class MultiRequest<T> {
                 closeHolds();
             }
         } catch (RuntimeException | Error e) {
-            Throwable failure = explained(StoreFailures.unwrap(e));
+            Throwable failure = explained(Causes.unwrap(e));
             reentered.values().forEach(Hold::close);
             closeHolds();
             result.completeExceptionally(failure);

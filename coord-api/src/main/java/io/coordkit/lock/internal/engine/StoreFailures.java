@@ -1,8 +1,8 @@
 package io.coordkit.lock.internal.engine;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.LogText;
-import java.util.concurrent.CompletionException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -27,12 +27,8 @@ final class StoreFailures {
     }
 
     void add(Throwable failure) {
-        last = unwrap(failure);
+        last = Causes.unwrap(failure);
         count++;
-    }
-
-    static Throwable unwrap(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
     }
 
     /** Returns whether a repeated call would fail again, because a setting is the reason. */

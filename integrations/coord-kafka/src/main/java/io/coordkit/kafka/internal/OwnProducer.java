@@ -4,6 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.OutboxSetting;
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Throttle;
 import io.coordkit.time.Uninterruptibly;
@@ -144,10 +145,8 @@ final class OwnProducer implements ProducerSource {
 
     /** Kafka quotes the word at which it cannot parse a login, and that is often a part of the password. */
     private static RuntimeException withoutPassword(KafkaException failure) {
-        for (Throwable cause = failure; cause != null; cause = cause.getCause()) {
-            if (String.valueOf(cause.getMessage()).endsWith("' in JAAS config")) {
-                return new ConfigurationException("sasl.jaas.config is malformed. Put its values into double quotes");
-            }
+        if (Causes.chain(failure).anyMatch(cause -> String.valueOf(cause.getMessage()).endsWith("' in JAAS config"))) {
+            return new ConfigurationException("sasl.jaas.config is malformed. Put its values into double quotes");
         }
         return failure;
     }

@@ -1,12 +1,12 @@
 package io.coordkit.txn.coordinator.internal;
 
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.Remedy;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.txn.core.internal.participant.ParticipantEntry;
 import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.internal.PayloadSize;
 import io.coordkit.txn.spi.BranchReply;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 
@@ -19,7 +19,7 @@ public final class AnswerText {
     /** Describes an answer, or the cause of a failed call, in one line. */
     public static String line(@Nullable BranchReply reply, @Nullable Throwable failure) {
         if (failure != null) {
-            Throwable cause = cause(failure);
+            Throwable cause = Causes.unwrap(failure);
             return isSilence(cause) && cause.getMessage() != null
                     ? SecretMasking.hide(cause.getMessage())
                     : FailureText.of(cause);
@@ -53,11 +53,6 @@ public final class AnswerText {
 
     /** Whether the call has timed out. Other failures say themselves what is wrong. */
     static boolean isSilence(@Nullable Throwable failure) {
-        return failure != null && cause(failure) instanceof TimeoutException;
-    }
-
-    /** The failure without the exceptions that futures wrap around it. */
-    static Throwable cause(Throwable failure) {
-        return failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+        return failure != null && Causes.unwrap(failure) instanceof TimeoutException;
     }
 }

@@ -2,6 +2,7 @@ package io.coordkit.txn.coordinator.internal;
 
 import io.coordkit.internal.admission.FairShares;
 import io.coordkit.internal.admission.ShareLimit;
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordObserver;
@@ -146,7 +147,7 @@ public final class BranchCaller {
             CompletionStage<BranchReply> reply = requireAnswer(endpoint.call(call), call);
             reply.whenComplete((value, failure) -> {
                 if (failure != null) {
-                    fail(call, AnswerText.cause(failure), answer);
+                    fail(call, Causes.unwrap(failure), answer);
                 } else if (value == null) {
                     fail(call, noAnswer(call), answer);
                 } else {

@@ -1,5 +1,6 @@
 package io.coordkit.txn.coordinator.internal;
 
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.ParticipantBusyException;
@@ -43,7 +44,7 @@ record MissingVote(TxnBranch branch, Reason reason, String cause, String details
 
         /** Returns the reason for a call without an answer. */
         static Reason of(@Nullable Throwable failure) {
-            Throwable cause = failure == null ? null : AnswerText.cause(failure);
+            Throwable cause = failure == null ? null : Causes.unwrap(failure);
             if (cause instanceof TimeoutException) {
                 return SILENT;
             }

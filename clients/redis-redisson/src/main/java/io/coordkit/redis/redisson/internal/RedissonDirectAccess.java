@@ -1,6 +1,7 @@
 package io.coordkit.redis.redisson.internal;
 
 import io.coordkit.BackendUnreachableException;
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.redis.internal.DirectAccess;
 import io.coordkit.redis.internal.DirectConnection;
 import io.coordkit.redis.internal.RedisConnection.ScriptForm;
@@ -10,7 +11,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import org.redisson.Redisson;
 import org.redisson.client.RedisAskException;
@@ -73,7 +73,7 @@ final class RedissonDirectAccess implements DirectAccess {
 
     /** Redisson's exceptions for redirects have no message. Their method for the slot differs between versions. */
     private static <T> CompletionStage<T> namingRedirect(Throwable failure) {
-        Throwable cause = failure instanceof CompletionException ? failure.getCause() : failure;
+        Throwable cause = Causes.unwrap(failure);
         if (cause instanceof RedisRedirectException redirect) {
             RedisURI target = redirect.getUrl();
             return CompletableFuture.failedStage(

@@ -1,9 +1,9 @@
 package io.coordkit.redis.redisson.internal;
 
 import io.coordkit.BackendUnreachableException;
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.redis.internal.RedisFailure;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.TimeoutException;
 import java.util.regex.Pattern;
 import org.redisson.client.RedisTimeoutException;
@@ -19,29 +19,21 @@ final class RedissonFailure {
         if (isTimeout(failure)) {
             return RedisFailure.SILENCE;
         }
-        Throwable root = root(failure);
+        Throwable root = Causes.root(failure);
         String message = root.getMessage() == null ? root.getClass().getSimpleName() : root.getMessage();
         return LogText.brief(DETAILS.matcher(message).replaceFirst(""));
     }
 
     /** Whether the server has not answered in time. */
     static boolean isTimeout(Throwable failure) {
-        Throwable root = root(failure);
+        Throwable root = Causes.root(failure);
         return root instanceof RedisTimeoutException || root instanceof TimeoutException;
-    }
-
-    private static Throwable root(Throwable failure) {
-        Throwable root = failure;
-        while (root.getCause() != null) {
-            root = root.getCause();
-        }
-        return root;
     }
 
     /** Converts a failure to the exception with which calls of a connection fail. */
     static BackendUnreachableException converted(Throwable failure) {
         Throwable cause =
-                failure instanceof CompletionException && failure.getCause() != null ? failure.getCause() : failure;
+                Causes.unwrap(failure);
         return new BackendUnreachableException(reason(failure), cause);
     }
 }

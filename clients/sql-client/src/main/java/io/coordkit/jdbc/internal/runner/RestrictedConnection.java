@@ -1,5 +1,6 @@
 package io.coordkit.jdbc.internal.runner;
 
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.sql.WatchedConnection;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -23,7 +24,6 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -91,11 +91,9 @@ public final class RestrictedConnection {
      * {@code commit} or {@code TRUNCATE}. It is useless to repeat such work. Returns empty for any other failure.
      */
     public static Optional<String> forbidden(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
-                .filter(SQLFeatureNotSupportedException.class::isInstance)
+        return Causes.first(SQLFeatureNotSupportedException.class, failure)
                 .map(each -> Objects.requireNonNullElse(
-                        each.getMessage(), "the driver does not support one of its calls (" + each + ")"))
-                .findFirst();
+                        each.getMessage(), "the driver does not support one of its calls (" + each + ")"));
     }
 
     /** Refuses all further calls. Does not wait for running calls. Use this if the connection is about to be closed. */

@@ -1,12 +1,12 @@
 package io.coordkit.spring.internal.locked;
 
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.internal.AwaitedRelease;
 import io.coordkit.spring.Locked;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
@@ -98,7 +98,7 @@ record LockedFutures(LockRequests requests, ThreadHolds holds, ObjectProvider<Ta
         boolean checked = own == null || (own instanceof Future<?> future && isDone(future));
         var unused = endOf(own).whenComplete((value, thrown) -> {
             Throwable cause =
-                    thrown instanceof CompletionException && thrown.getCause() != null ? thrown.getCause() : thrown;
+                    thrown == null ? null : Causes.unwrap(thrown);
             Throwable failure = checked ? cause : work.lossOr(cause);
             var unusedRelease = work.release().thenRun(() -> {
                 if (failure == null) {

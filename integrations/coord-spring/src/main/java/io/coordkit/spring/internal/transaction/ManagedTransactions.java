@@ -2,6 +2,7 @@ package io.coordkit.spring.internal.transaction;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.sql.SqlFailureKind;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -218,7 +219,7 @@ public final class ManagedTransactions {
     /** An {@link SQLException} speaks for itself. Spring would also take a commit in the middle for a conflict. */
     private static boolean isConflictWithoutSql(Throwable failure) {
         return SqlFailureKind.cause(failure).isEmpty()
-                && Stream.iterate(failure, Objects::nonNull, Throwable::getCause)
+                && Causes.chain(failure)
                         .anyMatch(cause -> cause instanceof ConcurrencyFailureException
                                 || cause.getClass().getName().equals(OPTIMISTIC));
     }

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase.internal.database;
 
+import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.txn.TxnException;
@@ -7,9 +8,7 @@ import io.coordkit.txn.internal.CallFailedException;
 import io.coordkit.txn.internal.ServerFailures;
 import io.coordkit.txn.spi.BranchReply;
 import java.sql.SQLException;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.stream.Stream;
 import javax.transaction.xa.XAException;
 
 /** Tells what the failure of an XA call means for the branch. */
@@ -36,7 +35,7 @@ public final class XaErrors {
      */
     public static boolean isConflict(Throwable failure) {
         return !hasLostConnection(failure)
-                && causes(failure)
+                && Causes.chain(failure)
                         .anyMatch(cause -> SqlFailureKind.of(cause).isContention()
                                 || (cause instanceof XAException xa && xa.errorCode == XAException.XA_RBDEADLOCK));
     }
@@ -54,19 +53,15 @@ public final class XaErrors {
         if (hasLostConnection(failure)) {
             return ", because the connection to it was lost";
         }
-        return causes(failure).anyMatch(XaErrors::isTooManyPrepared)
+        return Causes.chain(failure).anyMatch(XaErrors::isTooManyPrepared)
                 ? ", because its server has reached max_prepared_transactions"
                 : ServerFailures.ofDatabase(failure)
                         .map(cause -> " (" + cause + ")")
                         .orElse("");
     }
 
-    private static Stream<Throwable> causes(Throwable failure) {
-        return Stream.iterate(failure, Objects::nonNull, Throwable::getCause);
-    }
-
     private static boolean hasLostConnection(Throwable failure) {
-        return causes(failure).map(SqlFailureKind::of).anyMatch(SqlFailureKind.LOST_CONNECTION::equals);
+        return Causes.chain(failure).map(SqlFailureKind::of).anyMatch(SqlFailureKind.LOST_CONNECTION::equals);
     }
 
     /** PostgreSQL reports this as a lack of memory. Its hint names the setting in every language. */
