@@ -12,7 +12,10 @@ import java.util.concurrent.TimeUnit;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs short tasks after a delay, on a thread that exists only while tasks are waiting. Logs their failures. Thread-safe. */
+/**
+ * Runs short tasks after a delay, on one thread, and logs their failures. By default the thread ends when it is idle.
+ * Tasks that arrive after the close are dropped. Thread-safe.
+ */
 public final class DelayedTasks implements Scheduler {
     private static final Logger log = LoggerFactory.getLogger(DelayedTasks.class);
 
@@ -30,18 +33,26 @@ public final class DelayedTasks implements Scheduler {
     }
 
     DelayedTasks(ThreadFactory threads, Duration idleTime) {
-        timer = new ScheduledThreadPoolExecutor(1, threads, new ThreadPoolExecutor.DiscardPolicy());
-        timer.setRemoveOnCancelPolicy(true);
+        this(threads);
         timer.setKeepAliveTime(idleTime.toNanos(), TimeUnit.NANOSECONDS);
         timer.allowCoreThreadTimeOut(true);
+    }
+
+    private DelayedTasks(ThreadFactory threads) {
+        timer = new ScheduledThreadPoolExecutor(1, threads, new ThreadPoolExecutor.DiscardPolicy());
+        timer.setRemoveOnCancelPolicy(true);
+    }
+
+    /** Returns a timer whose thread stays from the first task until the close, so later tasks need no new thread. */
+    public static DelayedTasks withPermanentThread(ThreadFactory threads) {
+        return new DelayedTasks(threads);
     }
 
     public Future<?> after(Duration delay, Runnable task) {
         return timer.schedule(() -> runLogged(task), delay.toNanos(), TimeUnit.NANOSECONDS);
     }
 
-    /** Runs a task whose failure nobody else would see. */
-    public static void runLogged(Runnable task) {
+    private static void runLogged(Runnable task) {
         try {
             task.run();
         } catch (RuntimeException | Error e) {
@@ -68,5 +79,10 @@ public final class DelayedTasks implements Scheduler {
     public void close() {
         timer.setExecuteExistingDelayedTasksAfterShutdownPolicy(false);
         timer.shutdown();
+    }
+
+    /** As {@link #close}, but also drops the tasks that are due, and interrupts the running one. */
+    public void closeNow() {
+        timer.shutdownNow();
     }
 }
