@@ -14,6 +14,9 @@ public final class WatchedConnection {
     @FunctionalInterface
     public interface Check {
         void run(String sql) throws SQLException;
+
+        /** Called before a method of the connection whose name begins with {@code set}. */
+        default void beforeSetter(String method) {}
     }
 
     private WatchedConnection() {}
@@ -34,6 +37,9 @@ public final class WatchedConnection {
                     String name = method.getName();
                     if (name.equals("equals")) {
                         return proxy == arguments[0];
+                    }
+                    if (type == Connection.class && name.startsWith("set")) {
+                        check.beforeSetter(name);
                     }
                     String sql = sql(method, arguments);
                     boolean runs = name.startsWith("execute") || name.equals("addBatch");
