@@ -25,14 +25,14 @@ final class LockExpiry {
     }
 
     void requested(long sentAt) {
-        forgottenBy = LockTiming.forgottenBy(sentAt, timing.ttl());
+        forgottenBy = ClockDrift.forgottenBy(sentAt, timing.ttl());
     }
 
     void granted(long sentAt, Duration validFor) {
         grantedAt = sentAt;
         Duration shorter = timing.ttl().minus(validFor); // if the store granted less time, renew earlier
         renewedAt = sentAt - Math.max(0, shorter.toNanos());
-        deadline = LockTiming.validUntil(sentAt, validFor);
+        deadline = ClockDrift.validUntil(sentAt, validFor);
     }
 
     /** Returns how long the lock is certainly still held, even if no renewal succeeds. */
@@ -90,7 +90,7 @@ final class LockExpiry {
     }
 
     void renewed(long sentAt, Duration validFor) {
-        long extendedTo = LockTiming.validUntil(sentAt, validFor);
+        long extendedTo = ClockDrift.validUntil(sentAt, validFor);
         if (extendedTo - deadline > 0) {
             deadline = extendedTo;
         }
@@ -106,16 +106,16 @@ final class LockExpiry {
      * end may apply. The call may also arrive just before the old end, and its time then counts from there.
      */
     void leaseChanging(long sentAt, Duration time) {
-        long newDeadline = LockTiming.validUntil(sentAt, time);
+        long newDeadline = ClockDrift.validUntil(sentAt, time);
         if (newDeadline - deadline < 0) {
             deadline = newDeadline;
         }
-        forgottenBy = LockTiming.forgottenBy(forgottenBy, time);
+        forgottenBy = ClockDrift.forgottenBy(forgottenBy, time);
     }
 
     /** Handles the acknowledgement of a new end. Earlier calls have no effect from now on. */
     void leaseChanged(long sentAt, Duration validFor) {
-        deadline = LockTiming.validUntil(sentAt, validFor);
-        forgottenBy = LockTiming.forgottenBy(timing.now(), validFor);
+        deadline = ClockDrift.validUntil(sentAt, validFor);
+        forgottenBy = ClockDrift.forgottenBy(timing.now(), validFor);
     }
 }

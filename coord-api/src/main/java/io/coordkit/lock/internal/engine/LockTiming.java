@@ -4,18 +4,10 @@ import io.coordkit.internal.concurrent.Backoff;
 import io.coordkit.time.Scheduler;
 import java.time.Duration;
 
-/**
- * The clock and the TTL of one lock client, and the times that follow from them. Thread-safe.
- *
- * <p>The store measures the TTL with its own clock, which may be faster or slower than this client's clock. The
- * difference is assumed to be at most 1 % of the TTL and 2 ms, as in the description of Redlock. To be safe,
- * {@link #validUntil} subtracts this difference from its result, and {@link #forgottenBy} adds it.
- */
+/** The clock and the TTL of one lock client, and the intervals of renewals and retries. Thread-safe. */
 final class LockTiming {
     private static final Duration FIRST_RETRY = Duration.ofMillis(100);
     private static final Duration MAX_RETRY = Duration.ofSeconds(2);
-    private static final long DRIFT_SHARE = 100;
-    private static final long MIN_DRIFT = Duration.ofMillis(2).toNanos();
 
     private final Scheduler scheduler;
     private final Duration ttl;
@@ -30,6 +22,16 @@ final class LockTiming {
 
     Duration ttl() {
         return ttl;
+    }
+
+    /** How often the {@link RenewalWatchdog} looks for locks that are due. */
+    Duration watchdogTick() {
+        return ttl.dividedBy(12);
+    }
+
+    /** Half a tick less than a third of the TTL, so that locks are renewed at the tick nearest to that third. */
+    Duration renewalInterval() {
+        return ttl.dividedBy(3).minus(watchdogTick().dividedBy(2));
     }
 
     /** Returns the monotonic time in nanoseconds. */
@@ -53,24 +55,5 @@ final class LockTiming {
      */
     Duration retryAfter(int failures) {
         return retries.after(failures);
-    }
-
-    /**
-     * Returns the time until which the lock is certainly held. The store keeps the lock for {@code validFor}, counted
-     * from {@code sentAt} or later.
-     */
-    static long validUntil(long sentAt, Duration validFor) {
-        long nanos = validFor.toNanos();
-        return sentAt + nanos - drift(nanos);
-    }
-
-    /** Returns the time by which a lock has certainly expired, if the store keeps it for {@code time}. */
-    static long forgottenBy(long sentAt, Duration time) {
-        long nanos = time.toNanos();
-        return sentAt + nanos + drift(nanos);
-    }
-
-    private static long drift(long nanos) {
-        return nanos / DRIFT_SHARE + MIN_DRIFT;
     }
 }

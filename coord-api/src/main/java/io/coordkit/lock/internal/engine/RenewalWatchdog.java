@@ -27,9 +27,8 @@ final class RenewalWatchdog {
 
     RenewalWatchdog(LockEngine client) {
         this.client = client;
-        this.tick = client.options.ttl().dividedBy(12);
-        // Half a tick less than a third of the TTL, so that locks are renewed at the tick nearest to that third.
-        this.interval = client.options.ttl().dividedBy(3).minus(tick.dividedBy(2));
+        this.tick = client.timing.watchdogTick();
+        this.interval = client.timing.renewalInterval();
     }
 
     void watch(LockRequest request, LockDriver lock) {
