@@ -3,6 +3,7 @@ package io.coordkit.txn.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.txn.TxnDetails;
+import io.coordkit.txn.coordinator.internal.AnswerText;
 import io.coordkit.txn.core.internal.PermanentEntry;
 import io.coordkit.txn.core.internal.participant.ConflictRefusals;
 import io.coordkit.txn.core.internal.participant.ParticipantEntry;
@@ -46,6 +47,15 @@ class ReleasedEncodingsTest {
                 .isEqualTo("database 'shop' rolled back its changes because of a conflict with another transaction");
         assertThat(StuckTransactions.REPORT).isEqualTo("coordkit:diverged:");
         assertThat(ParticipantEntry.FORBIDDEN).isEqualTo("its code did something forbidden: ");
+    }
+
+    /** The console chooses its advice by the code and the colon in a stored note. */
+    @Test
+    void refusedDecision_isNotedWithItsCodeAndAColon() {
+        assertThat(AnswerText.line(new BranchReply.Refused(BranchReply.Code.HEURISTIC, "lost"), null))
+                .isEqualTo("HEURISTIC: lost");
+        assertThat(AnswerText.line(new BranchReply.Refused(BranchReply.Code.WRONG_STATE, "cancelled"), null))
+                .isEqualTo("WRONG_STATE: cancelled");
     }
 
     @Test
