@@ -43,7 +43,7 @@ final class ExternalCallBranches implements ParticipantBranches {
         reservations = new ReservationTable(layout, runtime.name());
         rows = new RowTransactions(database, reservations.turns());
         retries = new ConfirmCancelCrashCounts(runtime, rows, layout, found.closes());
-        admin = new SqlBranchAdmin(rows, layout, runtime.name(), codecs.settledResults());
+        admin = new SqlBranchAdmin(rows, layout, OutsideSteps.class, runtime.name(), codecs.settledResults());
         ExternalCallGuard guard = new ExternalCallGuard(
                 new TccGuardTable(layout, runtime.name(), runtime.ttl(), runtime.retention()),
                 new ExternalCallTable(layout, runtime.name()),
@@ -67,7 +67,7 @@ final class ExternalCallBranches implements ParticipantBranches {
                     TableState table = tables.open(sql, ExternalCallTable.NAME, OutsideSteps.class);
                     TccGuardColumns layout = TccGuardColumns.checked(
                                     sql.dialect(), table, runtime.name(), codecs.hasResults())
-                            .with(KeySalt.open(sql, tables, table));
+                            .with(KeySalt.open(sql, tables, table, OutsideSteps.class));
                     return new ParticipantTables(layout, ClosedProcesses.open(sql, tables, table));
                 });
                 if (runtime.homes().containsKey(NamedLogs.UNNAMED)) {

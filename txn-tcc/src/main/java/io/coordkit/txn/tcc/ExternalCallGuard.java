@@ -123,7 +123,7 @@ final class ExternalCallGuard {
         }
         ExternalCallRow row = table.find(sql, call).orElse(null);
         if (row == null) {
-            TccGuard.requireDeleted(rows, sql, call);
+            rows.requireDeleted(sql, call);
             return Optional.empty();
         }
         row = admit(sql, call, row);

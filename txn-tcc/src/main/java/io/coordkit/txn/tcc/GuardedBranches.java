@@ -46,7 +46,7 @@ final class GuardedBranches implements ParticipantBranches {
         this.calls = new GuardedCalls(reservations.turns());
         RowTransactions rows = new RowTransactions(runner.executor(), reservations.turns());
         this.retries = new ConfirmCancelCrashCounts(runtime, rows, layout, found.closes());
-        this.admin = new SqlBranchAdmin(rows, layout, runtime.name(), guard.settledResults());
+        this.admin = new SqlBranchAdmin(rows, layout, GuardedParticipant.class, runtime.name(), guard.settledResults());
         this.notes = new NotesTable(layout);
         this.sweeper = ReservationSweeper.of(runtime, runner.executor(), reservations, this);
     }

@@ -199,7 +199,7 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
      * @return one admin for usual participants, and one for those that call outside services, if their tables exist
      */
     public static List<BranchAdmin> openAdmins(DataSource dataSource, @Nullable String schema) {
-        return SqlBranchAdmin.open(dataSource, Optional.ofNullable(schema));
+        return SqlBranchAdmin.open(dataSource, Optional.ofNullable(schema), GuardedParticipant.class);
     }
 
     /** Internal: lets the console find {@link #admin}. Applications should not call this method. */

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * of the first four releases gets none, because their processes would repeat a try under another key. Thread-safe.
  */
 final class KeySalt {
-    private static final Logger log = LoggerFactory.getLogger(KeySalt.class);
+    private static final Logger log = LoggerFactory.getLogger(LoggerNames.KEY_SALT);
     private static final String TABLE = "coordkit_tcc_salt";
 
     /** Null if the keys have no salt. */
@@ -35,12 +35,16 @@ final class KeySalt {
         return new KeySalt(null);
     }
 
-    /** Reads the salt for a table of branches. The first participant stores it, but a tool never does. */
-    static KeySalt open(Statements sql, TableCatalog tables, TableState branches) throws SQLException {
+    /**
+     * Reads the salt for a table of branches. The first participant stores it, but a tool never does.
+     *
+     * @param scripts a class in the package that has the tables' scripts
+     */
+    static KeySalt open(Statements sql, TableCatalog tables, TableState branches, Class<?> scripts) throws SQLException {
         if (!branches.hasOriginMark()) {
             return none();
         }
-        TableState table = tables.beside(branches.table()).open(sql, TABLE, OutsideSteps.class);
+        TableState table = tables.beside(branches.table()).open(sql, TABLE, scripts);
         KeySalt opened = new KeySalt(table);
         opened.read(sql);
         if (opened.salt.isEmpty() && table.isUsable() && !tables.isInspected()) {

@@ -1,10 +1,7 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.txn.Payload;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.Operation;
-import java.nio.charset.StandardCharsets;
-import java.util.HexFormat;
 import java.util.UUID;
 
 /**
@@ -41,7 +38,7 @@ public final class OutsideCall {
      * has no salt; see {@code docs/production/upgrades.md}.
      */
     public String key() {
-        return key(scope, BranchKey.of(call), operation, generation);
+        return BranchKey.of(call).idempotencyKey(scope, operation, generation);
     }
 
     /**
@@ -49,7 +46,7 @@ public final class OutsideCall {
      * reservation. It sends this key instead, so that the service can find the reservation.
      */
     public String tryKey() {
-        return key(scope, BranchKey.of(call), Operation.TRY, 0);
+        return BranchKey.of(call).idempotencyKey(scope, Operation.TRY, 0);
     }
 
     /** The transaction ID. */
@@ -60,19 +57,6 @@ public final class OutsideCall {
     /** The branch's ID within the transaction. */
     public String branch() {
         return call.branch();
-    }
-
-    /**
-     * Services remember these keys, so the way to compute them never changes. The names contain no spaces. The result
-     * is a UUID of version 8 (RFC 9562) with 122 bits of the hash.
-     */
-    static String key(String scope, BranchKey branch, Operation of, int generation) {
-        String names = String.join(" ", scope, branch.gid(), branch.branch(), of.name())
-                + (generation == 0 ? "" : " " + generation);
-        String hash = Payload.of(names.getBytes(StandardCharsets.US_ASCII)).sha256();
-        long high = HexFormat.fromHexDigitsToLong(hash, 0, 16);
-        long low = HexFormat.fromHexDigitsToLong(hash, 16, 32);
-        return new UUID((high & ~0xf000L) | 0x8000L, (low & (-1L >>> 2)) | Long.MIN_VALUE).toString();
     }
 
     @Override

@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /** Carries out the actions of operators, each in one transaction on the locked row. Thread-safe. */
 final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source, StoredValues, OpenBranch.Stoppable {
-    private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
+    private static final Logger log = LoggerFactory.getLogger(LoggerNames.PARTICIPANT);
     private static final int PAGE = 1_000;
     private static final int MAX_NAME = 100;
 
@@ -41,6 +41,9 @@ final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source, Stored
     private final TccGuardColumns layout;
     private final NotesTable table;
     private final Optional<String> participant;
+
+    /** A class in the package that has the tables' scripts. */
+    private final Class<?> scripts;
 
     /** Empty without a participant, because only that has the codec. */
     private final Optional<SettledResults> results;
@@ -51,24 +54,26 @@ final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source, Stored
         State apply(Statements sql, StoredBranch branch) throws SQLException;
     }
 
-    SqlBranchAdmin(RowTransactions rows, TccGuardColumns layout, String participant, SettledResults results) {
-        this(rows, layout, Optional.of(participant), Optional.of(results));
+    SqlBranchAdmin(RowTransactions rows, TccGuardColumns layout, Class<?> scripts, String participant, SettledResults results) {
+        this(rows, layout, scripts, Optional.of(participant), Optional.of(results));
     }
 
     /** @param participant empty for all participants of the table */
     private SqlBranchAdmin(
             RowTransactions rows,
             TccGuardColumns layout,
+            Class<?> scripts,
             Optional<String> participant,
             Optional<SettledResults> results) {
         this.results = results;
         this.rows = rows;
         this.layout = layout;
+        this.scripts = scripts;
         this.table = new NotesTable(layout);
         this.participant = participant;
     }
 
-    static List<BranchAdmin> open(DataSource source, Optional<String> schema) {
+    static List<BranchAdmin> open(DataSource source, Optional<String> schema, Class<?> scripts) {
         SqlClient client = new SqlClient(source, "The participants' database");
         return client.inspect(schema, (sql, tables) -> {
             RowTransactions rows = new RowTransactions(
@@ -76,11 +81,11 @@ final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source, Stored
                     new BranchTurns(sql.dialect()));
             List<BranchAdmin> admins = new ArrayList<>();
             for (String name : List.of(TccGuardTable.NAME, ExternalCallTable.NAME)) {
-                TableState found = TableState.read(sql, tables.find(sql, name), GuardedParticipant.class);
+                TableState found = TableState.read(sql, tables.find(sql, name), scripts);
                 if (found.isUsable()) {
                     TccGuardColumns layout =
-                            new TccGuardColumns(sql.dialect(), found, KeySalt.open(sql, tables, found));
-                    admins.add(new SqlBranchAdmin(rows, layout, Optional.empty(), Optional.empty()));
+                            new TccGuardColumns(sql.dialect(), found, KeySalt.open(sql, tables, found, scripts));
+                    admins.add(new SqlBranchAdmin(rows, layout, scripts, Optional.empty(), Optional.empty()));
                 }
             }
             return List.copyOf(admins);
@@ -257,7 +262,7 @@ final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source, Stored
 
     private void requireNotes() {
         if (!layout.hasNotes()) {
-            read(sql -> TableState.read(sql, layout.table(), GuardedParticipant.class))
+            read(sql -> TableState.read(sql, layout.table(), scripts))
                     .require("An operator's action on a branch", "notes");
             throw new ConfigurationException("Table " + layout.table().shown()
                     + " has got the column notes after this process started. Restart it");

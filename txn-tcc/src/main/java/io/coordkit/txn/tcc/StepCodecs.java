@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  * @param results empty if the try returns no result
  */
 record StepCodecs<Q, R>(PayloadReader<Q> requests, Optional<Codec<R>> results) {
-    private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
+    private static final Logger log = LoggerFactory.getLogger(LoggerNames.PARTICIPANT);
 
     static <Q, R> StepCodecs<Q, R> of(ParticipantType<Q, R> type) {
         return new StepCodecs<>(type.request(), type.result());

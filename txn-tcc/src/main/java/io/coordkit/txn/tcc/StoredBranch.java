@@ -129,11 +129,11 @@ record StoredBranch(
     public Map<String, String> keys() {
         Map<String, String> keys = new LinkedHashMap<>();
         if (isExternal && keyScope.isPresent()) {
-            keys.put("try", OutsideCall.key(keyScope.get(), key, Operation.TRY, 0));
+            keys.put("try", key.idempotencyKey(keyScope.get(), Operation.TRY, 0));
             end().ifPresent(end -> {
                 for (int generation = 0; generation <= notes.generation; generation++) {
                     String name = BranchAdvice.name(end) + (generation == 0 ? "" : " " + (generation + 1));
-                    keys.put(name, OutsideCall.key(keyScope.get(), key, end, generation));
+                    keys.put(name, key.idempotencyKey(keyScope.get(), end, generation));
                 }
             });
         }

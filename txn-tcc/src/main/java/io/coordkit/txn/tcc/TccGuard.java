@@ -22,8 +22,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Decides whether the business logic of a call has to run. The guard works inside the participant's local transaction.
@@ -69,8 +67,6 @@ import org.slf4j.LoggerFactory;
  * operation; the epochs of Lamport's Paxos, as a fence against a replaced coordinator.
  */
 final class TccGuard<Q, R> {
-    private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
-
     private final ParticipantEntry entry;
     private final TccGuardTable table;
     private final TccSteps<Q, R> steps;
@@ -137,17 +133,6 @@ final class TccGuard<Q, R> {
                             + ". Correct the log's name on the coordinators, by name(...) of Coordkit.on, home(...) or the setting"
                             + " coordkit.tcc.home, or add asks(...) for that log to the participant");
         }
-    }
-
-    /** Refuses a confirm that has found no row, unless the row may have been deleted. */
-    static void requireDeleted(TccGuardTable table, Statements sql, BranchCall call) throws SQLException {
-        if (!table.mayBeDeleted(sql, call)) {
-            throw new RefusedException(Code.WRONG_STATE, call + " found no try to confirm");
-        }
-        log.warn(
-                "{} succeeds without proof: its transaction is older than the retention, so the branch was"
-                        + " confirmed before and its row deleted",
-                call);
     }
 
     private Optional<Payload> reserve(LocalTransaction local, BranchCall call, @Nullable MultiHold holds)
@@ -254,7 +239,7 @@ final class TccGuard<Q, R> {
     private boolean confirmAfterReading(LocalTransaction local, BranchCall call) throws SQLException {
         TccGuardRow row = table.find(local.sql(), call).orElse(null);
         if (row == null) {
-            requireDeleted(table, local.sql(), call);
+            table.requireDeleted(local.sql(), call);
             return false;
         }
         row.admit(call);

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /** Names and reads the columns that the guard table and the table of outside calls may lack. */
 record TccGuardColumns(Dialect dialect, TableState found, KeySalt salt) {
-    private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
+    private static final Logger log = LoggerFactory.getLogger(LoggerNames.PARTICIPANT);
 
     TccGuardColumns(Dialect dialect, TableState found) {
         this(dialect, found, KeySalt.none());

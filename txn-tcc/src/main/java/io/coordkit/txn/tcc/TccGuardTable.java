@@ -6,7 +6,9 @@ import io.coordkit.internal.sql.RowUpdate;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.runner.LocalTransaction;
 import io.coordkit.txn.Payload;
+import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.spi.BranchCall;
+import io.coordkit.txn.spi.BranchReply.Code;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -20,9 +22,13 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** The SQL statements on the guard table. All of them run inside the participant's local transaction. */
 final class TccGuardTable {
+    private static final Logger log = LoggerFactory.getLogger(LoggerNames.PARTICIPANT);
+
     static final String NAME = "coordkit_tcc_guard";
 
     /**
@@ -192,6 +198,17 @@ final class TccGuardTable {
                 "SELECT " + TccGuardRow.columns(layout) + " FROM " + table + ONE + " FOR UPDATE",
                 call.gid(),
                 call.branch());
+    }
+
+    /** Refuses a confirm that has found no row, unless the row may have been deleted. */
+    void requireDeleted(Statements sql, BranchCall call) throws SQLException {
+        if (!mayBeDeleted(sql, call)) {
+            throw new RefusedException(Code.WRONG_STATE, call + " found no try to confirm");
+        }
+        log.warn(
+                "{} succeeds without proof: its transaction is older than the retention, so the branch was"
+                        + " confirmed before and its row deleted",
+                call);
     }
 
     /** Whether the call's transaction is so old that the row of its ended branch may have been deleted. */

@@ -98,7 +98,7 @@ class KeySaltTest {
 
             assertThat(keys).map(CompletableFuture::join).containsOnly(key);
             assertThat(sentKey(pool, "default")).isNotEqualTo(key);
-            assertThat(SqlBranchAdmin.open(server, Optional.empty())
+            assertThat(SqlBranchAdmin.open(server, Optional.empty(), GuardedParticipant.class)
                             .get(0)
                             .show("order-1/1")
                             .orElseThrow()
