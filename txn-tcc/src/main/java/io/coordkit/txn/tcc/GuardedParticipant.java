@@ -18,6 +18,8 @@ import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
+import io.coordkit.txn.tcc.internal.admin.SqlBranchAdmin;
+import io.coordkit.txn.tcc.internal.table.StepCodecs;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -19,6 +19,7 @@ import io.coordkit.txn.core.internal.participant.TryLockOptions;
 import io.coordkit.txn.core.internal.participant.TryLocks;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.TxnNames;
+import io.coordkit.txn.tcc.internal.table.StepCodecs;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.HashMap;

@@ -12,6 +12,8 @@ import io.coordkit.txn.core.internal.participant.GuardedCalls;
 import io.coordkit.txn.core.internal.participant.SharedConfirms;
 import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.spi.BranchCall;
+import io.coordkit.txn.tcc.internal.table.BranchKey;
+import io.coordkit.txn.tcc.internal.table.TccGuardColumns;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;

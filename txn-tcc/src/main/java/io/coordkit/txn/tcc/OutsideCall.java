@@ -2,6 +2,7 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.tcc.internal.table.BranchKey;
 import java.util.UUID;
 
 /**
@@ -15,9 +16,9 @@ public final class OutsideCall {
     private final int generation;
 
     /**
-     * @param scope see {@link KeySalt#scope}
+     * @param scope see {@code KeySalt.scope}
      * @param operation differs from that of the coordinator's call if a cancel retries the try
-     * @param generation see {@link BranchNotes#generation}; 0 for a try
+     * @param generation see {@code BranchNotes.generation}; 0 for a try
      */
     OutsideCall(String scope, BranchCall call, Operation operation, int generation) {
         this.scope = scope;

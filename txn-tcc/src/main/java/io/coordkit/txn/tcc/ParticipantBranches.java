@@ -19,7 +19,7 @@ interface ParticipantBranches extends AutoCloseable {
      */
     TryReply answer(BranchCall call, @Nullable MultiHold holds);
 
-    /** Whether the repeats of this running call must no longer wait for it; see {@link InFlightExternalCalls}. May block. */
+    /** Whether the repeats of this running call must no longer wait for it; see {@code InFlightExternalCalls}. May block. */
     default boolean isOvertaken(BranchCall call) {
         return false;
     }

@@ -14,6 +14,10 @@ import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.TryReply;
 import io.coordkit.txn.tcc.StepHandles.Business;
+import io.coordkit.txn.tcc.internal.table.BranchKey;
+import io.coordkit.txn.tcc.internal.table.StepCodecs;
+import io.coordkit.txn.tcc.internal.table.TccGuardRow;
+import io.coordkit.txn.tcc.internal.table.TccGuardTable;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -47,7 +51,7 @@ import org.jspecify.annotations.Nullable;
  * without it. "Late" and "wrong" mean that the call is refused.
  *
  * <p>The row's key is only the gid and the number. So a call can meet the row of another log, participant or request;
- * see {@link OtherBranchException}.
+ * see {@code OtherBranchException}.
  *
  * <p>A confirm without a row is old if the transaction's deadline is older than the retention. The branch was confirmed
  * then, and its row was deleted. So the call succeeds. Rows of tried branches are never deleted.

@@ -13,6 +13,7 @@ import io.coordkit.testkit.txn.ParticipantContract;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.tcc.internal.table.TccGuardRow;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.Collectors;

@@ -13,6 +13,7 @@ import io.coordkit.txn.Payload;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnOrigin;
+import io.coordkit.txn.tcc.internal.admin.SqlBranchAdmin;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;

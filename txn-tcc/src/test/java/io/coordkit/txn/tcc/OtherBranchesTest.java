@@ -22,6 +22,8 @@ import io.coordkit.txn.spi.InquiryReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.spi.TxnOrigin;
+import io.coordkit.txn.tcc.internal.table.ExternalCallTable;
+import io.coordkit.txn.tcc.internal.table.TccGuardTable;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;

@@ -13,6 +13,8 @@ import io.coordkit.jdbc.internal.pool.ConnectionUse;
 import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.Servers;
+import io.coordkit.txn.tcc.internal.table.TccGuardColumns;
+import io.coordkit.txn.tcc.internal.table.TccGuardTable;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

@@ -2,7 +2,10 @@ package io.coordkit.txn.tcc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.txn.tcc.TccGuardRow.State;
+import io.coordkit.txn.tcc.internal.table.BranchNotes;
+import io.coordkit.txn.tcc.internal.table.NotesTable;
+import io.coordkit.txn.tcc.internal.table.TccGuardRow;
+import io.coordkit.txn.tcc.internal.table.TccGuardRow.State;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;

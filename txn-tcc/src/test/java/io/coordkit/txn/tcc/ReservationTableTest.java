@@ -6,6 +6,8 @@ import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.internal.sql.TableState;
+import io.coordkit.txn.tcc.internal.table.TccGuardColumns;
+import io.coordkit.txn.tcc.internal.table.TccGuardTable;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;

@@ -19,6 +19,8 @@ import io.coordkit.txn.internal.StoredValues;
 import io.coordkit.txn.internal.StoredValues.Expected;
 import io.coordkit.txn.internal.StoredValues.Value;
 import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.tcc.internal.table.BranchNotes;
+import io.coordkit.txn.tcc.internal.table.StoredBranch;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,6 +1,6 @@
-package io.coordkit.txn.tcc;
+package io.coordkit.txn.tcc.internal.table;
 
-import static io.coordkit.txn.tcc.BranchAdvice.name;
+import static io.coordkit.txn.tcc.internal.table.BranchAdvice.name;
 
 import io.coordkit.internal.logging.Runbook;
 import io.coordkit.txn.internal.Advice;
@@ -8,8 +8,8 @@ import io.coordkit.txn.internal.Advice.Role;
 import io.coordkit.txn.internal.SettleChoice;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.spi.Operation;
-import io.coordkit.txn.tcc.BranchNotes.Stop;
-import io.coordkit.txn.tcc.TccGuardRow.State;
+import io.coordkit.txn.tcc.internal.table.BranchNotes.Stop;
+import io.coordkit.txn.tcc.internal.table.TccGuardRow.State;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -23,7 +23,7 @@ final class BranchInstructions {
         this.branch = branch;
     }
 
-    static List<Advice> of(StoredBranch branch) {
+    public static List<Advice> of(StoredBranch branch) {
         BranchInstructions advice = new BranchInstructions(branch);
         if (branch.stored() == State.TRIED) {
             advice.whileOpen();

@@ -1,26 +1,26 @@
-package io.coordkit.txn.tcc;
+package io.coordkit.txn.tcc.internal.table;
 
 import io.coordkit.txn.internal.StuckNote;
 import io.coordkit.txn.spi.Operation;
-import io.coordkit.txn.tcc.BranchNotes.Stop;
-import io.coordkit.txn.tcc.TccGuardRow.State;
+import io.coordkit.txn.tcc.internal.table.BranchNotes.Stop;
+import io.coordkit.txn.tcc.internal.table.TccGuardRow.State;
 import java.time.Duration;
 import java.util.Locale;
 
 /** Tells operators what is wrong with a branch. {@link BranchInstructions} says what to do. */
-final class BranchAdvice {
-    static final Duration OVERDUE = Duration.ofMinutes(5);
+public final class BranchAdvice {
+    public static final Duration OVERDUE = Duration.ofMinutes(5);
 
     private static final String STILL_OPEN = "still open " + OVERDUE.toMinutes() + " minutes after its deadline";
 
     private BranchAdvice() {}
 
-    static String name(Operation operation) {
+    public static String name(Operation operation) {
         return operation.name().toLowerCase(Locale.ROOT);
     }
 
     /** The text that follows a call which a stopped branch refuses. */
-    static String refusal(BranchKey key, Stop cause, boolean isExternal) {
+    public static String refusal(BranchKey key, Stop cause, boolean isExternal) {
         return StuckNote.STOPPED_BRANCH + cause(cause, isExternal) + ". " + key.whatToDo(isExternal);
     }
 
@@ -37,7 +37,7 @@ final class BranchAdvice {
         };
     }
 
-    static String problem(StoredBranch branch) {
+    public static String problem(StoredBranch branch) {
         if (branch.stored().isStopped()) {
             return cause(branch.notes().stop, branch.isExternal());
         }
@@ -51,7 +51,7 @@ final class BranchAdvice {
     }
 
     /** As {@link #problem}, but in words that fit all such branches of the participant. */
-    static String sharedCause(
+    public static String sharedCause(
             String participant, boolean isExternal, State state, BranchNotes notes, boolean isOverdue) {
         String name = "Branch of '" + participant + "': ";
         if (state.isStopped()) {

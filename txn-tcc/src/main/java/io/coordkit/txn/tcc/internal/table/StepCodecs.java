@@ -1,4 +1,4 @@
-package io.coordkit.txn.tcc;
+package io.coordkit.txn.tcc.internal.table;
 
 import io.coordkit.internal.logging.Runbook;
 import io.coordkit.txn.Codec;
@@ -25,27 +25,27 @@ import org.slf4j.LoggerFactory;
  *
  * @param results empty if the try returns no result
  */
-record StepCodecs<Q, R>(PayloadReader<Q> requests, Optional<Codec<R>> results) {
+public record StepCodecs<Q, R>(PayloadReader<Q> requests, Optional<Codec<R>> results) {
     private static final Logger log = LoggerFactory.getLogger(LoggerNames.PARTICIPANT);
 
-    static <Q, R> StepCodecs<Q, R> of(ParticipantType<Q, R> type) {
+    public static <Q, R> StepCodecs<Q, R> of(ParticipantType<Q, R> type) {
         return new StepCodecs<>(type.request(), type.result());
     }
 
-    boolean hasResults() {
+    public boolean hasResults() {
         return results.isPresent();
     }
 
-    SettledResults settledResults() {
+    public SettledResults settledResults() {
         return new SettledResults(results);
     }
 
     /** Says why the result that an operator has stored cannot be used; empty if it can. */
-    Optional<String> refusal(Optional<Payload> settled) {
+    public Optional<String> refusal(Optional<Payload> settled) {
         return settledResults().refusal(settled.map(Payload::toByteArray).orElse(null));
     }
 
-    Q request(BranchCall call) {
+    public Q request(BranchCall call) {
         try {
             byte[] bytes = call.payload().toByteArray();
             return call.operation() == Operation.TRY ? PayloadChecks.readNew(requests, bytes) : requests.read(bytes);
@@ -59,7 +59,7 @@ record StepCodecs<Q, R>(PayloadReader<Q> requests, Optional<Codec<R>> results) {
     }
 
     /** Returns the bytes of what a try has returned; empty if the participant has no results. */
-    Optional<Payload> write(BranchCall call, @Nullable R result) {
+    public Optional<Payload> write(BranchCall call, @Nullable R result) {
         try {
             return results.map(codec -> {
                 if (result == null) {
@@ -76,7 +76,7 @@ record StepCodecs<Q, R>(PayloadReader<Q> requests, Optional<Codec<R>> results) {
 
     /** Returns the stored result for a confirm or a cancel; null if there is none. */
     @Nullable
-    R read(BranchCall call, Optional<Payload> stored) {
+    public R read(BranchCall call, Optional<Payload> stored) {
         try {
             return results.isEmpty() || stored.isEmpty()
                     ? null

@@ -1,4 +1,4 @@
-package io.coordkit.txn.tcc;
+package io.coordkit.txn.tcc.internal.table;
 
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * Keeps the idempotency keys of services without a name apart, by a random text for each table of outside calls. A table
  * of the first four releases gets none, because their processes would repeat a try under another key. Thread-safe.
  */
-final class KeySalt {
+public final class KeySalt {
     private static final Logger log = LoggerFactory.getLogger(LoggerNames.KEY_SALT);
     private static final String TABLE = "coordkit_tcc_salt";
 
@@ -40,7 +40,7 @@ final class KeySalt {
      *
      * @param scripts a class in the package that has the tables' scripts
      */
-    static KeySalt open(Statements sql, TableCatalog tables, TableState branches, Class<?> scripts) throws SQLException {
+    public static KeySalt open(Statements sql, TableCatalog tables, TableState branches, Class<?> scripts) throws SQLException {
         if (!branches.hasOriginMark()) {
             return none();
         }
@@ -63,7 +63,7 @@ final class KeySalt {
     }
 
     /** Reads the salt unless it is known. A console may have started before the first participant. */
-    void read(Statements sql) throws SQLException {
+    public void read(Statements sql) throws SQLException {
         if (salt.isEmpty() && table != null && table.isUsable()) {
             salt = sql.first(row -> row.getString(1), "SELECT salt FROM " + table.table() + " WHERE id = 1");
         }
@@ -81,7 +81,7 @@ final class KeySalt {
      *
      * @throws io.coordkit.ConfigurationException if the salt cannot be read, although other processes may use it
      */
-    String requireScope(String home) {
+    public String requireScope(String home) {
         if (!home.equals(NamedLogs.UNNAMED)) {
             return home;
         }

@@ -1,4 +1,4 @@
-package io.coordkit.txn.tcc;
+package io.coordkit.txn.tcc.internal.table;
 
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
@@ -8,7 +8,7 @@ import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
 import io.coordkit.txn.spi.TxnOrigin;
-import io.coordkit.txn.tcc.TccGuardRow.State;
+import io.coordkit.txn.tcc.internal.table.TccGuardRow.State;
 import java.time.Instant;
 import java.util.Optional;
 
@@ -22,36 +22,36 @@ import java.util.Optional;
  * @param decided when the decision was stored, or when its call got a new key
  * @param now when the row was read
  */
-record ExternalCallRow(
+public record ExternalCallRow(
         TccGuardRow guard, Optional<TryReply> answer, State decision, Instant tried, Instant decided, Instant now) {
 
-    boolean isOpen() {
+    public boolean isOpen() {
         return guard.state() == State.TRIED;
     }
 
-    boolean needsAttention() {
+    public boolean needsAttention() {
         return guard.state().isStopped();
     }
 
-    BranchNotes notes() {
+    public BranchNotes notes() {
         return guard.notes();
     }
 
     /** Whether the branch has reached this end, or is on its way there. */
-    boolean isBoundFor(State end) {
+    public boolean isBoundFor(State end) {
         return (isOpen() ? decision : guard.state()) == end;
     }
 
-    boolean lacksAnswer() {
+    public boolean lacksAnswer() {
         return isOpen() && answer.isEmpty();
     }
 
-    boolean isRefused() {
+    public boolean isRefused() {
         return answer.filter(stored -> stored.reply() instanceof BranchReply.Refused)
                 .isPresent();
     }
 
-    Optional<Payload> result() {
+    public Optional<Payload> result() {
         return answer.flatMap(TryReply::result);
     }
 
@@ -59,19 +59,19 @@ record ExternalCallRow(
      * Since when the service must remember keys, so that a call of this operation is safe. Without a result, a confirm or
      * a cancel can find the reservation only by the key of the try.
      */
-    Instant remembersSince(Operation operation) {
+    public Instant remembersSince(Operation operation) {
         return operation == Operation.TRY || result().isEmpty() ? tried : decided;
     }
 
     /** Refuses the call as {@link TccGuardRow#admit} does. The caller reports a branch that needs attention. */
-    void admit(BranchCall call) {
+    public void admit(BranchCall call) {
         if (!needsAttention() || guard.difference().isForeign() || call.epoch() < guard.epoch()) {
             guard.admit(call);
         }
     }
 
     /** Returns the call with the name that its log had at the try. That name is part of the keys, so it must stay. */
-    BranchCall withStoredLog(BranchCall call) {
+    public BranchCall withStoredLog(BranchCall call) {
         TxnOrigin origin =
                 new TxnOrigin(guard.branch().logName(), call.origin().coordinator(), call.epoch(), call.deadline());
         return new BranchCall(
@@ -85,7 +85,7 @@ record ExternalCallRow(
                 call.reason());
     }
 
-    void requireNotCancelled(BranchCall call) {
+    public void requireNotCancelled(BranchCall call) {
         if (isBoundFor(State.CANCELLED)) {
             throw new RefusedException(Code.LATE_TRY, call + " came after the cancel of its branch");
         }

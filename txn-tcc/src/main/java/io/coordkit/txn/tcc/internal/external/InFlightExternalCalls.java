@@ -1,9 +1,13 @@
-package io.coordkit.txn.tcc;
+package io.coordkit.txn.tcc.internal.external;
 
 import io.coordkit.CoordException;
 import io.coordkit.txn.core.internal.participant.BranchTurns;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.TryReply;
+import io.coordkit.txn.tcc.internal.table.BranchKey;
+import io.coordkit.txn.tcc.internal.table.ExternalCallRow;
+import io.coordkit.txn.tcc.internal.table.NotesTable;
+import io.coordkit.txn.tcc.internal.table.RowTransactions;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,7 +23,7 @@ import java.util.function.Supplier;
  * <p>A call may never return. So it is overtaken once its row has a new revision, for example after an operator has
  * settled it. Retries do not wait for an overtaken call. The {@link ExternalCallGuard} notices if it succeeds late.
  */
-final class InFlightExternalCalls {
+public final class InFlightExternalCalls {
     /** Short, because a repeat blocks a thread while it waits for the earlier call. */
     private static final Duration MAX_REPEAT_WAIT = Duration.ofSeconds(2);
 
@@ -35,13 +39,13 @@ final class InFlightExternalCalls {
      */
     private record Running(BranchCall call, int revision) {}
 
-    InFlightExternalCalls(RowTransactions database, NotesTable table) {
+    public InFlightExternalCalls(RowTransactions database, NotesTable table) {
         this.database = database;
         this.table = table;
     }
 
     /** Runs the work when the earlier calls of this operation have ended. A cancel does not wait for its try. */
-    TryReply inTurn(BranchCall call, Supplier<TryReply> work) {
+    public TryReply inTurn(BranchCall call, Supplier<TryReply> work) {
         List<Integer> earlier = revisions(other ->
                 other.operation() == call.operation() && BranchKey.of(other).equals(BranchKey.of(call)));
         String since = earlier.isEmpty()
@@ -55,7 +59,7 @@ final class InFlightExternalCalls {
     }
 
     /** Runs the call of the outside service that this row has allowed. */
-    <T> T callService(BranchCall call, ExternalCallRow row, Supplier<T> work) {
+    public <T> T callService(BranchCall call, ExternalCallRow row, Supplier<T> work) {
         Running begun = new Running(call, row.notes().revision);
         running.add(begun);
         try {
@@ -65,7 +69,7 @@ final class InFlightExternalCalls {
         }
     }
 
-    boolean isOvertaken(BranchCall call) {
+    public boolean isOvertaken(BranchCall call) {
         List<Integer> begun = revisions(call::equals);
         return !begun.isEmpty()
                 && storedRevision(call)

@@ -1,4 +1,4 @@
-package io.coordkit.txn.tcc;
+package io.coordkit.txn.tcc.internal.table;
 
 import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.spi.BranchCall;
@@ -9,7 +9,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A call has met the row of another branch with the same gid and number. Its local transaction must roll back. */
-final class OtherBranchException extends RuntimeException {
+public final class OtherBranchException extends RuntimeException {
     private static final long serialVersionUID = 1L;
     private static final Logger log = LoggerFactory.getLogger(LoggerNames.PARTICIPANT);
 
@@ -39,7 +39,7 @@ final class OtherBranchException extends RuntimeException {
      *
      * @param makeDue lets the row's participant ask that log without waiting for the TTL
      */
-    TryReply answer(BranchCall call, Runnable makeDue) {
+    public TryReply answer(BranchCall call, Runnable makeDue) {
         if (call.operation() != Operation.CANCEL) {
             return TryReply.of(refusal);
         }

@@ -1,12 +1,12 @@
-package io.coordkit.txn.tcc;
+package io.coordkit.txn.tcc.internal.table;
 
 import io.coordkit.txn.BranchDetails;
 import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.internal.AttentionCause;
 import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.spi.Operation;
-import io.coordkit.txn.tcc.BranchNotes.Stop;
-import io.coordkit.txn.tcc.TccGuardRow.State;
+import io.coordkit.txn.tcc.internal.table.BranchNotes.Stop;
+import io.coordkit.txn.tcc.internal.table.TccGuardRow.State;
 import java.time.Instant;
 import java.util.Collections;
 import java.util.LinkedHashMap;
@@ -25,7 +25,7 @@ import java.util.Optional;
  * @param decision the end that has begun; {@code TRIED} if none is known
  * @param now when the row was read
  */
-record StoredBranch(
+public record StoredBranch(
         BranchKey key,
         BranchIdentity identity,
         String participant,
@@ -75,13 +75,13 @@ record StoredBranch(
         return isExternal && answer == ExternalCallTable.UNKNOWN ? Optional.of(Operation.TRY) : end();
     }
 
-    Optional<Operation> end() {
+    public Optional<Operation> end() {
         return decision == State.TRIED
                 ? Optional.empty()
                 : Optional.of(decision == State.CONFIRMED ? Operation.CONFIRM : Operation.CANCEL);
     }
 
-    boolean isAtTry() {
+    public boolean isAtTry() {
         return call().equals(Optional.of(Operation.TRY));
     }
 

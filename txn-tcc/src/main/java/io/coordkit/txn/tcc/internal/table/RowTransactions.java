@@ -1,4 +1,4 @@
-package io.coordkit.txn.tcc;
+package io.coordkit.txn.tcc.internal.table;
 
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
@@ -14,18 +14,18 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /** Runs Coordkit's own short transactions on the row of a branch. Thread-safe. */
-record RowTransactions(SqlExecutor database, BranchTurns turns) {
+public record RowTransactions(SqlExecutor database, BranchTurns turns) {
     private static final Duration RETRY_TIME = Duration.ofSeconds(10);
-    static final SqlRetryPolicy AFTER_CONTENTION = SqlRetryPolicy.afterContention(RETRY_TIME);
+    public static final SqlRetryPolicy AFTER_CONTENTION = SqlRetryPolicy.afterContention(RETRY_TIME);
 
     /** For a call, which its caller repeats after a failure. */
-    <T> T run(BranchCall call, SqlExecutor.Work<T> work) {
+    public <T> T run(BranchCall call, SqlExecutor.Work<T> work) {
         return turns.run(call.gid(), call.branch(), RETRY_TIME, () -> inTransaction(call, work))
                 .orElseThrow(() -> stillRunning(call));
     }
 
     /** For an operator. Failures are those of {@link SqlExecutor#call}. */
-    <T> T change(BranchKey key, SqlExecutor.Work<T> work) {
+    public <T> T change(BranchKey key, SqlExecutor.Work<T> work) {
         Supplier<T> change = () -> database.call(AFTER_CONTENTION, sql -> sql.inTransaction(() -> work.run(sql)));
         return turns.run(key.gid(), key.branch(), RETRY_TIME, change).orElseThrow(() -> stillRunning(key));
     }
@@ -43,7 +43,7 @@ record RowTransactions(SqlExecutor database, BranchTurns turns) {
         }
     }
 
-    static ParticipantBusyException stillRunning(Object call) {
+    public static ParticipantBusyException stillRunning(Object call) {
         return new ParticipantBusyException(call + ": an earlier call of this branch is still running", null);
     }
 }

@@ -1,7 +1,7 @@
-package io.coordkit.txn.tcc;
+package io.coordkit.txn.tcc.internal.table;
 
 import io.coordkit.internal.logging.LogText;
-import io.coordkit.txn.tcc.TccGuardRow.State;
+import io.coordkit.txn.tcc.internal.table.TccGuardRow.State;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -16,9 +16,9 @@ import org.jspecify.annotations.Nullable;
  * with a name, a space and a value. Not thread-safe: each read of the row gives a new object, which is changed and
  * stored while the row is locked.
  */
-final class BranchNotes {
+public final class BranchNotes {
     /** With default settings, that many repeats take one or two minutes. */
-    static final int FAILURES_FOR_ATTENTION = 20;
+    public static final int FAILURES_FOR_ATTENTION = 20;
 
     private static final int MAX_HISTORY = 20;
     private static final int MAX_LINE = 600;
@@ -27,7 +27,7 @@ final class BranchNotes {
     private static final int MAX_ERROR = 3_000;
 
     /** Why a branch refuses all calls. The names are stored. */
-    enum Stop {
+    public enum Stop {
         /** A forgotten key, or a procedure's commit. Rows without notes have this cause. */
         DOUBT,
         OPERATOR,
@@ -37,29 +37,29 @@ final class BranchNotes {
     }
 
     /** The processes in which a repeat has begun and has not returned. */
-    final Set<String> runners = new LinkedHashSet<>();
+    public final Set<String> runners = new LinkedHashSet<>();
 
     final List<String> history = new ArrayList<>();
 
     /** Has a meaning only while the branch is stopped. */
-    Stop stop = Stop.DOUBT;
+    public Stop stop = Stop.DOUBT;
 
     /** The end for which the last repeat has asked; {@code TRIED} if there was none. */
-    State decision = State.TRIED;
+    public State decision = State.TRIED;
 
-    int revision;
-    int settlements;
+    public int revision;
+    public int settlements;
 
     /** Part of the key of the confirm or the cancel. A branch makes only one of them, and never a second try. */
-    int generation;
+    public int generation;
 
-    int failures;
-    String lastError = "";
+    public int failures;
+    public String lastError = "";
 
     /** Whether an operator has given the try's answer, and no participant has read it yet. */
-    boolean isUnchecked;
+    public boolean isUnchecked;
 
-    static BranchNotes read(byte @Nullable [] stored) {
+    public static BranchNotes read(byte @Nullable [] stored) {
         BranchNotes notes = new BranchNotes();
         if (stored != null) {
             new String(stored, StandardCharsets.UTF_8)
@@ -86,7 +86,7 @@ final class BranchNotes {
         }
     }
 
-    byte[] toBytes() {
+    public byte[] toBytes() {
         List<String> lines = new ArrayList<>(List.of(
                 "stop " + stop,
                 "decision " + decision.code,
@@ -111,23 +111,23 @@ final class BranchNotes {
     }
 
     /** Whether an open outside branch has the state {@link TccGuardRow#OPEN_WITH_NOTES}. */
-    boolean mustBeRead() {
+    public boolean mustBeRead() {
         return settlements > 0 || keepsFailing();
     }
 
-    void stopFor(Stop cause) {
+    public void stopFor(Stop cause) {
         stop = cause;
         revision++;
     }
 
     /** Lets the counts begin again, after an operator has dealt with the branch. */
-    void forgetRepeats() {
+    public void forgetRepeats() {
         runners.clear();
         failures = 0;
         lastError = "";
     }
 
-    void record(Instant time, String event) {
+    public void record(Instant time, String event) {
         revision++;
         history.add(time + " " + event);
         if (history.size() > MAX_HISTORY) {

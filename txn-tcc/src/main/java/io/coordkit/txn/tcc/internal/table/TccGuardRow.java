@@ -1,4 +1,4 @@
-package io.coordkit.txn.tcc;
+package io.coordkit.txn.tcc.internal.table;
 
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.internal.BranchIdentity;
@@ -15,7 +15,7 @@ import java.sql.SQLException;
  * @param epoch the highest epoch of a call that was carried out
  * @param seen the number of tries and cancels of this branch; 1 if the current transaction has inserted the row
  */
-record TccGuardRow(
+public record TccGuardRow(
         BranchIdentity branch,
         BranchIdentity.Difference difference,
         State state,
@@ -23,19 +23,19 @@ record TccGuardRow(
         long seen,
         BranchNotes notes) {
     /** The code of a state in doubt is the code of its operation plus this number. */
-    static final int DOUBT = 3;
+    public static final int DOUBT = 3;
 
     /**
      * Another code for an open outside branch. Releases that ignore the notes would send an old key. They fail on this
      * code, and report the branch.
      */
-    static final int OPEN_WITH_NOTES = 7;
+    public static final int OPEN_WITH_NOTES = 7;
 
     /**
      * The last operation on the branch. If the state is in doubt, the branch is stopped: it refuses all calls until an
      * operator acts. {@link BranchNotes#stop} has the cause.
      */
-    enum State {
+    public enum State {
         TRIED(1),
         CONFIRMED(2),
         CANCELLED(3),
@@ -44,26 +44,26 @@ record TccGuardRow(
         CANCEL_IN_DOUBT(CANCELLED.code + DOUBT);
 
         /** The number that the table stores for this state. Its meaning never changes. */
-        final int code;
+        public final int code;
 
         State(int code) {
             this.code = code;
         }
 
-        boolean isStopped() {
+        public boolean isStopped() {
             return code > DOUBT;
         }
 
-        State stopped() {
+        public State stopped() {
             return isStopped() ? this : of(code + DOUBT);
         }
 
         /** The state after a confirm or a cancel. */
-        static State after(Operation end) {
+        public static State after(Operation end) {
             return end == Operation.CONFIRM ? CONFIRMED : CANCELLED;
         }
 
-        static State of(int code) {
+        public static State of(int code) {
             return switch (code) {
                 case 1 -> TRIED;
                 case 2 -> CONFIRMED;
@@ -82,8 +82,12 @@ record TccGuardRow(
                 + layout.ifNotes(", notes");
     }
 
-    /** @param participant the own name of the participant that has got the call */
-    static TccGuardRow of(ResultSet row, TccGuardColumns layout, BranchCall call, String participant)
+    /**
+     * Reads the current row of the result set.
+     *
+     * @param participant the own name of the participant that has got the call
+     */
+    public static TccGuardRow of(ResultSet row, TccGuardColumns layout, BranchCall call, String participant)
             throws SQLException {
         BranchIdentity stored = BranchIdentity.of(call.gid(), call.branch())
                 .inLog(row.getString("home"), row.getString("coordinator"))
@@ -99,7 +103,7 @@ record TccGuardRow(
                 layout.notes(row));
     }
 
-    boolean isNew() {
+    public boolean isNew() {
         return seen == 1;
     }
 
@@ -107,7 +111,7 @@ record TccGuardRow(
      * Whether the call tries a branch that a newer coordinator has confirmed. Every run of a gid begins with epoch 1, so
      * this happens if the gid runs again after a takeover. Such a try succeeds, and must not change the row.
      */
-    boolean isLateRepeat(BranchCall call) {
+    public boolean isLateRepeat(BranchCall call) {
         return call.operation() == Operation.TRY && state == State.CONFIRMED && call.epoch() < epoch;
     }
 
@@ -117,7 +121,7 @@ record TccGuardRow(
      * @throws OtherBranchException if the call has another log, participant or payload
      * @throws RefusedException if the call comes from a replaced coordinator, or if the branch is in doubt
      */
-    void admit(BranchCall call) {
+    public void admit(BranchCall call) {
         if (difference.isForeign()) {
             throw new OtherBranchException(call, this);
         }

@@ -1,10 +1,10 @@
-package io.coordkit.txn.tcc;
+package io.coordkit.txn.tcc.internal.table;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.TableState;
-import io.coordkit.txn.tcc.TccGuardRow.State;
+import io.coordkit.txn.tcc.internal.table.TccGuardRow.State;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Objects;
@@ -12,10 +12,10 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Names and reads the columns that the guard table and the table of outside calls may lack. */
-record TccGuardColumns(Dialect dialect, TableState found, KeySalt salt) {
+public record TccGuardColumns(Dialect dialect, TableState found, KeySalt salt) {
     private static final Logger log = LoggerFactory.getLogger(LoggerNames.PARTICIPANT);
 
-    TccGuardColumns(Dialect dialect, TableState found) {
+    public TccGuardColumns(Dialect dialect, TableState found) {
         this(dialect, found, KeySalt.none());
     }
 
@@ -24,7 +24,7 @@ record TccGuardColumns(Dialect dialect, TableState found, KeySalt salt) {
      *
      * @throws ConfigurationException if the column for results is needed, but missing
      */
-    static TccGuardColumns checked(Dialect dialect, TableState found, String participant, boolean hasResults) {
+    public static TccGuardColumns checked(Dialect dialect, TableState found, String participant, boolean hasResults) {
         if (hasResults) {
             found.require("Participant '" + participant + "', which returns results,", "result");
         }
@@ -43,11 +43,11 @@ record TccGuardColumns(Dialect dialect, TableState found, KeySalt salt) {
         return new TccGuardColumns(dialect, found);
     }
 
-    TccGuardColumns with(KeySalt ofKeys) {
+    public TccGuardColumns with(KeySalt ofKeys) {
         return new TccGuardColumns(dialect, found, ofKeys);
     }
 
-    QualifiedTable table() {
+    public QualifiedTable table() {
         return found.table();
     }
 
@@ -59,36 +59,36 @@ record TccGuardColumns(Dialect dialect, TableState found, KeySalt salt) {
         return found.has("result");
     }
 
-    boolean hasNotes() {
+    public boolean hasNotes() {
         return found.has("notes");
     }
 
-    boolean isExternal() {
+    public boolean isExternal() {
         return table().name().equals(ExternalCallTable.NAME);
     }
 
     /** Returns this part of a statement if the table has the column {@code notes}, or else an empty text. */
-    String ifNotes(String sql) {
+    public String ifNotes(String sql) {
         return hasNotes() ? sql : "";
     }
 
-    BranchNotes notes(ResultSet row) throws SQLException {
+    public BranchNotes notes(ResultSet row) throws SQLException {
         return BranchNotes.read(hasNotes() ? row.getBytes("notes") : null);
     }
 
     /** Fails for a state that needs the notes, if this process has started before their column was added. */
-    State state(ResultSet row) throws SQLException {
+    public State state(ResultSet row) throws SQLException {
         int code = row.getInt("state");
         return hasNotes() && code == TccGuardRow.OPEN_WITH_NOTES ? State.TRIED : State.of(code);
     }
 
     /** Returns this part of a statement if the table has the column {@code sent_name}, or else an empty text. */
-    String ifSentName(String sql) {
+    public String ifSentName(String sql) {
         return hasSentName() ? sql : "";
     }
 
     /** Reads the coordinator's name for the participant; empty if it is unknown. */
-    String sentName(ResultSet row) throws SQLException {
+    public String sentName(ResultSet row) throws SQLException {
         return hasSentName() ? Objects.requireNonNullElse(row.getString("sent_name"), "") : "";
     }
 }

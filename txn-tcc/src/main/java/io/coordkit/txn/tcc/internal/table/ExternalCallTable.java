@@ -1,4 +1,4 @@
-package io.coordkit.txn.tcc;
+package io.coordkit.txn.tcc.internal.table;
 
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
@@ -6,7 +6,7 @@ import io.coordkit.txn.Payload;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.TryReply;
-import io.coordkit.txn.tcc.TccGuardRow.State;
+import io.coordkit.txn.tcc.internal.table.TccGuardRow.State;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -15,11 +15,11 @@ import java.util.Optional;
 
 /**
  * The SQL statements on the table of external calls. It has all columns of the guard table, so {@link TccGuardTable} and
- * {@link ReservationTable} work on it too. This class has the statements on its further columns. All of them run in a
+ * {@code ReservationTable} work on it too. This class has the statements on its further columns. All of them run in a
  * transaction.
  */
-final class ExternalCallTable {
-    static final String NAME = "coordkit_tcc_outside";
+public final class ExternalCallTable {
+    public static final String NAME = "coordkit_tcc_outside";
 
     // The values of the column answer.
     static final int UNKNOWN = 0;
@@ -33,7 +33,7 @@ final class ExternalCallTable {
     private final String now;
     private final String participant;
 
-    ExternalCallTable(TccGuardColumns layout, String participant) {
+    public ExternalCallTable(TccGuardColumns layout, String participant) {
         this.layout = layout;
         this.table = layout.table();
         this.now = layout.dialect().nowMillis();
@@ -41,7 +41,7 @@ final class ExternalCallTable {
     }
 
     /** Reads the branch's row, and locks it until the transaction ends. */
-    Optional<ExternalCallRow> find(Statements sql, BranchCall call) throws SQLException {
+    public Optional<ExternalCallRow> find(Statements sql, BranchCall call) throws SQLException {
         return sql.first(
                 row -> row(row, call),
                 "SELECT " + TccGuardRow.columns(layout) + ", answer, result, refusal, decision,"
@@ -52,15 +52,15 @@ final class ExternalCallTable {
     }
 
     /** Reads a row that this transaction has inserted or locked. */
-    ExternalCallRow existing(Statements sql, BranchCall call) throws SQLException {
+    public ExternalCallRow existing(Statements sql, BranchCall call) throws SQLException {
         return find(sql, call).orElseThrow(() -> new IllegalStateException("the row of " + call + " vanished"));
     }
 
-    void storeIntent(Statements sql, BranchCall call) throws SQLException {
+    public void storeIntent(Statements sql, BranchCall call) throws SQLException {
         set(sql, call, "tried_ms = " + now);
     }
 
-    void storeAnswer(Statements sql, BranchCall call, TryReply answer) throws SQLException {
+    public void storeAnswer(Statements sql, BranchCall call, TryReply answer) throws SQLException {
         if (answer.reply() instanceof BranchReply.Refused refused) {
             set(sql, call, "answer = " + REFUSED + ", refusal = ?", write(refused));
         } else if (answer.result().isPresent()) {
@@ -74,16 +74,16 @@ final class ExternalCallTable {
         }
     }
 
-    void removeAnswer(Statements sql, BranchCall call) throws SQLException {
+    public void removeAnswer(Statements sql, BranchCall call) throws SQLException {
         set(sql, call, "answer = NULL, result = NULL");
     }
 
-    void storeDecision(Statements sql, BranchCall call, State decision) throws SQLException {
+    public void storeDecision(Statements sql, BranchCall call, State decision) throws SQLException {
         set(sql, call, "decision = " + decision.code + ", decided_ms = " + now);
     }
 
     /** Leaves the epoch as it is, because a newer coordinator may have called during the outside call. */
-    void storeEnd(Statements sql, BranchCall call, State end) throws SQLException {
+    public void storeEnd(Statements sql, BranchCall call, State end) throws SQLException {
         set(sql, call, "state = " + end.code + ", payload = NULL, due_ms = NULL, updated_ms = " + now);
     }
 
@@ -105,7 +105,7 @@ final class ExternalCallTable {
                 Instant.ofEpochMilli(row.getLong("now_ms")));
     }
 
-    static State decision(ResultSet row) throws SQLException {
+    public static State decision(ResultSet row) throws SQLException {
         int decision = row.getInt("decision");
         return decision == 0 ? State.TRIED : State.of(decision);
     }

@@ -1,11 +1,11 @@
-package io.coordkit.txn.tcc;
+package io.coordkit.txn.tcc.internal.table;
 
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.internal.StoredValues.Value;
-import io.coordkit.txn.tcc.BranchNotes.Stop;
-import io.coordkit.txn.tcc.TccGuardRow.State;
+import io.coordkit.txn.tcc.internal.table.BranchNotes.Stop;
+import io.coordkit.txn.tcc.internal.table.TccGuardRow.State;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.Optional;
 
 /** The SQL statements on the notes of branches, and those for operators. They work on both tables of participants. */
-record NotesTable(TccGuardColumns layout) {
+public record NotesTable(TccGuardColumns layout) {
     /** The conditions for open and for stopped branches. Each has an index, so the ended ones are not read. */
-    static final String OPEN = "due_ms > 0 AND updated_ms <> " + TccGuardTable.NEVER;
+    public static final String OPEN = "due_ms > 0 AND updated_ms <> " + TccGuardTable.NEVER;
 
-    static final String STOPPED = "state NOT IN (2, 3) AND updated_ms = " + TccGuardTable.NEVER;
+    public static final String STOPPED = "state NOT IN (2, 3) AND updated_ms = " + TccGuardTable.NEVER;
 
     /** Stores the state and the notes of a row that this transaction has locked. */
-    void store(Statements sql, BranchKey key, State state, BranchNotes notes) throws SQLException {
+    public void store(Statements sql, BranchKey key, State state, BranchNotes notes) throws SQLException {
         if (!state.isStopped()) {
             notes.stop = Stop.DOUBT; // an earlier release may stop the branch next
         }
@@ -47,7 +47,7 @@ record NotesTable(TccGuardColumns layout) {
     }
 
     /** Gives a locked branch the decision of its log. The caller then stores the notes. */
-    void noteDecision(Statements sql, StoredBranch branch, State decision) throws SQLException {
+    public void noteDecision(Statements sql, StoredBranch branch, State decision) throws SQLException {
         branch.notes().decision = decision;
         if (layout.isExternal()) {
             set(sql, branch.key(), "decision = ?", decision.code);
@@ -56,7 +56,7 @@ record NotesTable(TccGuardColumns layout) {
     }
 
     /** Stores that a try has succeeded, as an operator says. */
-    void storeSuccess(Statements sql, BranchKey key, Optional<Payload> result) throws SQLException {
+    public void storeSuccess(Statements sql, BranchKey key, Optional<Payload> result) throws SQLException {
         if (layout.isExternal()) {
             set(sql, key, "answer = ?", ExternalCallTable.RESERVED);
         }
@@ -65,16 +65,16 @@ record NotesTable(TccGuardColumns layout) {
         }
     }
 
-    void removeResult(Statements sql, BranchKey key) throws SQLException {
+    public void removeResult(Statements sql, BranchKey key) throws SQLException {
         sql.update("UPDATE " + layout.table() + " SET result = NULL" + TccGuardTable.ONE, key.values());
     }
 
     /** Lets the memory of an outside service count from this time, because the confirm or cancel has a new key. */
-    void storeKeyTime(Statements sql, BranchKey key, Instant time) throws SQLException {
+    public void storeKeyTime(Statements sql, BranchKey key, Instant time) throws SQLException {
         set(sql, key, "decided_ms = ?", time.toEpochMilli());
     }
 
-    void storeNextInquiry(Statements sql, BranchKey key, Instant time) throws SQLException {
+    public void storeNextInquiry(Statements sql, BranchKey key, Instant time) throws SQLException {
         set(sql, key, "due_ms = ?", time.toEpochMilli());
     }
 
@@ -82,16 +82,16 @@ record NotesTable(TccGuardColumns layout) {
         sql.update("UPDATE " + layout.table() + " SET " + change + TccGuardTable.ONE, value, key.values());
     }
 
-    Optional<StoredBranch> find(Statements sql, BranchKey key) throws SQLException {
+    public Optional<StoredBranch> find(Statements sql, BranchKey key) throws SQLException {
         return sql.first(this::branch, select(sql) + TccGuardTable.ONE, key.values());
     }
 
-    Optional<StoredBranch> lock(Statements sql, BranchKey key) throws SQLException {
+    public Optional<StoredBranch> lock(Statements sql, BranchKey key) throws SQLException {
         return sql.first(this::branch, select(sql) + TccGuardTable.ONE + " FOR UPDATE", key.values());
     }
 
     /** Reads the request and the result, where the row has them. An ended branch has no request. */
-    List<Value> values(Statements sql, BranchKey key) throws SQLException {
+    public List<Value> values(Statements sql, BranchKey key) throws SQLException {
         String select = "SELECT payload" + (layout.hasResult() ? ", result" : "") + " FROM " + layout.table();
         return sql.first(this::values, select + TccGuardTable.ONE, key.values()).orElse(List.of());
     }
@@ -110,7 +110,7 @@ record NotesTable(TccGuardColumns layout) {
     }
 
     /** Lists open and stopped branches. */
-    List<StoredBranch> list(Statements sql, Optional<String> participant, BranchKey after, int limit)
+    public List<StoredBranch> list(Statements sql, Optional<String> participant, BranchKey after, int limit)
             throws SQLException {
         String wanted =
                 " AND (gid > ? OR (gid = ? AND branch > ?))" + (participant.isPresent() ? " AND participant = ?" : "");

@@ -1,4 +1,4 @@
-package io.coordkit.txn.tcc;
+package io.coordkit.txn.tcc.internal.table;
 
 import io.coordkit.internal.sql.CountedRows;
 import io.coordkit.internal.sql.QualifiedTable;
@@ -26,19 +26,19 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** The SQL statements on the guard table. All of them run inside the participant's local transaction. */
-final class TccGuardTable {
+public final class TccGuardTable {
     private static final Logger log = LoggerFactory.getLogger(LoggerNames.PARTICIPANT);
 
-    static final String NAME = "coordkit_tcc_guard";
+    public static final String NAME = "coordkit_tcc_guard";
 
     /**
      * A row in doubt has this value as the time of its last change. So the row never becomes old, and no process
      * deletes it.
      */
-    static final long NEVER = Long.MAX_VALUE;
+    public static final long NEVER = Long.MAX_VALUE;
 
-    static final List<String> KEY = List.of("gid", "branch");
-    static final String ONE = " WHERE gid = ? AND branch = ?";
+    public static final List<String> KEY = List.of("gid", "branch");
+    public static final String ONE = " WHERE gid = ? AND branch = ?";
 
     private final TccGuardColumns layout;
     private final QualifiedTable table;
@@ -54,7 +54,7 @@ final class TccGuardTable {
      * @param ttl how long after a try the participant asks for the outcome of the reservation
      * @param retention how long after its transaction's deadline the row of an ended branch stays at least
      */
-    TccGuardTable(TccGuardColumns layout, String participant, Duration ttl, Duration retention) {
+    public TccGuardTable(TccGuardColumns layout, String participant, Duration ttl, Duration retention) {
         this.layout = layout;
         this.table = layout.table();
         this.now = layout.dialect().nowMillis();
@@ -78,16 +78,20 @@ final class TccGuardTable {
     }
 
     /** Stores the result of the try that has just inserted the branch's row. */
-    void storeResult(LocalTransaction local, BranchCall call, Payload result) {
+    public void storeResult(LocalTransaction local, BranchCall call, Payload result) {
         List<Object> arguments = List.of(result.toByteArray(), call.gid(), call.branch());
         local.writeLast(new RowUpdate("UPDATE " + table + " SET result = ?" + ONE, arguments), () -> vanished(call));
     }
 
-    /** @param bytes empty if the try stored no result, which is not the same as a result of zero bytes */
-    record Result(Optional<Payload> bytes, BranchNotes notes) {}
+    /**
+     * The stored result of a try, with the notes of its branch.
+     *
+     * @param bytes empty if the try stored no result, which is not the same as a result of zero bytes
+     */
+    public record Result(Optional<Payload> bytes, BranchNotes notes) {}
 
     /** Reads the result of a branch whose row this transaction has changed. */
-    Result result(Statements sql, BranchCall call) throws SQLException {
+    public Result result(Statements sql, BranchCall call) throws SQLException {
         return sql.one(
                 this::result,
                 "SELECT result" + layout.ifNotes(", notes") + " FROM " + table + ONE + " FOR UPDATE",
@@ -99,7 +103,7 @@ final class TccGuardTable {
      * As {@link #result(Statements, BranchCall)}, for several branches in one round trip. On MySQL, a read without a lock
      * would begin the transaction's snapshot. The business logic would then see old data even after its own locks.
      */
-    Map<BranchKey, Result> results(Statements sql, List<BranchCall> calls) throws SQLException {
+    public Map<BranchKey, Result> results(Statements sql, List<BranchCall> calls) throws SQLException {
         String one = "SELECT * FROM (SELECT gid, branch, result" + layout.ifNotes(", notes") + " FROM " + table + ONE
                 + " FOR UPDATE) one_row";
         return sql
@@ -122,14 +126,14 @@ final class TccGuardTable {
      *
      * @return true if the row is new; false if it exists, or if only its counter can tell
      */
-    boolean insert(Statements sql, BranchCall call, TccGuardRow.State state) throws SQLException {
+    public boolean insert(Statements sql, BranchCall call, TccGuardRow.State state) throws SQLException {
         List<@Nullable Object> arguments = new ArrayList<>(values(call, state));
         arguments.addAll(fixedValues(call));
         return sql.dialect().insertOrCount(sql, rows, List.of(call.gid(), call.branch()), arguments);
     }
 
     /** Reads the row after {@link #insert}. */
-    TccGuardRow existing(Statements sql, BranchCall call) throws SQLException {
+    public TccGuardRow existing(Statements sql, BranchCall call) throws SQLException {
         return find(sql, call).orElseThrow(() -> vanished(call));
     }
 
@@ -144,7 +148,7 @@ final class TccGuardTable {
      * @param readsResult false to leave the columns alone, and return a result without bytes
      * @return the result of the try; empty if the row has not changed
      */
-    Optional<Result> endTried(Statements sql, BranchCall call, TccGuardRow.State state, boolean readsResult)
+    public Optional<Result> endTried(Statements sql, BranchCall call, TccGuardRow.State state, boolean readsResult)
             throws SQLException {
         List<Object> values = endValues(call, state);
         if (readsResult && sql.dialect().returnsUpdatedRows()) {
@@ -162,7 +166,7 @@ final class TccGuardTable {
      *
      * @return whether all rows have changed
      */
-    boolean confirmTried(Statements sql, List<BranchCall> calls) throws SQLException {
+    public boolean confirmTried(Statements sql, List<BranchCall> calls) throws SQLException {
         int[] counts = sql.updateEach(
                 end,
                 calls.stream()
@@ -192,7 +196,7 @@ final class TccGuardTable {
      * Reads the branch's row, and locks it until the transaction ends. A read without a lock is not enough: at the
      * isolation level REPEATABLE READ, it shows the table as it was when the transaction began.
      */
-    Optional<TccGuardRow> find(Statements sql, BranchCall call) throws SQLException {
+    public Optional<TccGuardRow> find(Statements sql, BranchCall call) throws SQLException {
         return sql.first(
                 row -> TccGuardRow.of(row, layout, call, participant),
                 "SELECT " + TccGuardRow.columns(layout) + " FROM " + table + ONE + " FOR UPDATE",
@@ -201,7 +205,7 @@ final class TccGuardTable {
     }
 
     /** Refuses a confirm that has found no row, unless the row may have been deleted. */
-    void requireDeleted(Statements sql, BranchCall call) throws SQLException {
+    public void requireDeleted(Statements sql, BranchCall call) throws SQLException {
         if (!mayBeDeleted(sql, call)) {
             throw new RefusedException(Code.WRONG_STATE, call + " found no try to confirm");
         }
@@ -212,11 +216,11 @@ final class TccGuardTable {
     }
 
     /** Whether the call's transaction is so old that the row of its ended branch may have been deleted. */
-    boolean mayBeDeleted(Statements sql, BranchCall call) throws SQLException {
+    public boolean mayBeDeleted(Statements sql, BranchCall call) throws SQLException {
         return call.deadline().plus(retention).toEpochMilli() < sql.one(row -> row.getLong(1), "SELECT " + now);
     }
 
-    void write(Statements sql, BranchCall call, TccGuardRow.State state) throws SQLException {
+    public void write(Statements sql, BranchCall call, TccGuardRow.State state) throws SQLException {
         sql.update(update, values(call, state));
     }
 
@@ -226,7 +230,7 @@ final class TccGuardTable {
      *
      * @return false if there was no mark to remove, or no row
      */
-    boolean doubt(Statements sql, BranchCall call, boolean inDoubt) throws SQLException {
+    public boolean doubt(Statements sql, BranchCall call, boolean inDoubt) throws SQLException {
         String change = inDoubt
                 ? "state = state + " + TccGuardRow.DOUBT + ", updated_ms = " + NEVER
                 : "state = state - " + TccGuardRow.DOUBT + ", updated_ms = " + now;

@@ -1,4 +1,4 @@
-package io.coordkit.txn.tcc;
+package io.coordkit.txn.tcc.internal.external;
 
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.saga.KeyGuarantee;
@@ -8,8 +8,15 @@ import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
-import io.coordkit.txn.tcc.BranchNotes.Stop;
-import io.coordkit.txn.tcc.TccGuardRow.State;
+import io.coordkit.txn.tcc.internal.table.BranchAdvice;
+import io.coordkit.txn.tcc.internal.table.BranchKey;
+import io.coordkit.txn.tcc.internal.table.BranchNotes.Stop;
+import io.coordkit.txn.tcc.internal.table.ExternalCallRow;
+import io.coordkit.txn.tcc.internal.table.ExternalCallTable;
+import io.coordkit.txn.tcc.internal.table.NotesTable;
+import io.coordkit.txn.tcc.internal.table.StepCodecs;
+import io.coordkit.txn.tcc.internal.table.TccGuardRow.State;
+import io.coordkit.txn.tcc.internal.table.TccGuardTable;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -43,7 +50,7 @@ import java.util.Optional;
  * An operator's stop cannot hold back a call that has begun either. If that call succeeds before the settling, the row
  * gets a new revision, so the settling is refused. If it succeeds afterwards, the row is marked again.
  */
-final class ExternalCallGuard {
+public final class ExternalCallGuard {
     private final TccGuardTable rows;
     private final ExternalCallTable table;
     private final NotesTable notes;
@@ -51,7 +58,7 @@ final class ExternalCallGuard {
     private final KeyGuarantee guarantee;
 
     /** @param rows works on the same table */
-    ExternalCallGuard(
+    public ExternalCallGuard(
             TccGuardTable rows,
             ExternalCallTable table,
             NotesTable notes,
@@ -65,7 +72,7 @@ final class ExternalCallGuard {
     }
 
     /** Stores the intent. The outside call must be made if the returned row lacks an answer. */
-    ExternalCallRow beforeTry(Statements sql, BranchCall call) throws SQLException {
+    public ExternalCallRow beforeTry(Statements sql, BranchCall call) throws SQLException {
         ExternalCallRow row = rows.insert(sql, call, State.TRIED) ? null : table.existing(sql, call);
         if (row == null || row.guard().isNew()) {
             // The service may answer with the reservation of the deleted row. Its cancel could then undo a commit.
@@ -91,7 +98,7 @@ final class ExternalCallGuard {
      * @param answer empty if the result cannot be stored, although the service has reserved something
      * @return empty if the row has been deleted
      */
-    Optional<ExternalCallRow> afterTry(
+    public Optional<ExternalCallRow> afterTry(
             Statements sql, BranchCall call, ExternalCallRow before, Optional<TryReply> answer) throws SQLException {
         ExternalCallRow row = table.find(sql, call).orElse(null);
         if (row == null) {
@@ -116,7 +123,7 @@ final class ExternalCallGuard {
      *
      * @return empty if no try is known
      */
-    Optional<ExternalCallRow> beforeEnd(Statements sql, BranchCall call) throws SQLException {
+    public Optional<ExternalCallRow> beforeEnd(Statements sql, BranchCall call) throws SQLException {
         State end = State.after(call.operation());
         if (end == State.CANCELLED && rows.insert(sql, call, end)) {
             return Optional.empty();
@@ -156,7 +163,7 @@ final class ExternalCallGuard {
      *
      * @return empty if the row has been deleted
      */
-    Optional<ExternalCallRow> afterFailure(Statements sql, BranchCall call, Instant since) throws SQLException {
+    public Optional<ExternalCallRow> afterFailure(Statements sql, BranchCall call, Instant since) throws SQLException {
         Optional<ExternalCallRow> row = table.find(sql, call);
         return row.isEmpty() ? row : Optional.of(requireRemembered(sql, call, row.get(), since));
     }
@@ -167,7 +174,7 @@ final class ExternalCallGuard {
      * @param before the row as it was before the outside call
      * @return empty if the row has been deleted
      */
-    Optional<ExternalCallRow> afterEnd(Statements sql, BranchCall call, ExternalCallRow before) throws SQLException {
+    public Optional<ExternalCallRow> afterEnd(Statements sql, BranchCall call, ExternalCallRow before) throws SQLException {
         ExternalCallRow row = table.find(sql, call).orElse(null);
         if (row == null) {
             return Optional.empty();
@@ -216,7 +223,7 @@ final class ExternalCallGuard {
     }
 
     /** Whether a cancel must repeat the try first. */
-    boolean mustRepeatTry(ExternalCallRow row) {
+    public boolean mustRepeatTry(ExternalCallRow row) {
         return guarantee.isAnswerRepeated() && row.lacksAnswer();
     }
 

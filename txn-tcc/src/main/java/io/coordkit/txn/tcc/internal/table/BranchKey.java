@@ -1,4 +1,4 @@
-package io.coordkit.txn.tcc;
+package io.coordkit.txn.tcc.internal.table;
 
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.Payload;
@@ -15,16 +15,16 @@ import java.util.List;
 import java.util.UUID;
 
 /** The key of a branch's row. Its text is the id that operators use, such as {@code order-17/1}. Immutable. */
-record BranchKey(String gid, String branch) {
-    static BranchKey of(BranchCall call) {
+public record BranchKey(String gid, String branch) {
+    public static BranchKey of(BranchCall call) {
         return new BranchKey(call.gid(), call.branch());
     }
 
-    static BranchKey of(ResultSet row) throws SQLException {
+    public static BranchKey of(ResultSet row) throws SQLException {
         return new BranchKey(row.getString("gid"), row.getString("branch"));
     }
 
-    static BranchKey parse(String id) {
+    public static BranchKey parse(String id) {
         int slash = id.lastIndexOf('/');
         if (slash < 0) {
             throw new IllegalArgumentException(
@@ -35,7 +35,7 @@ record BranchKey(String gid, String branch) {
     }
 
     /** The arguments of {@link TccGuardTable#ONE}. */
-    List<String> values() {
+    public List<String> values() {
         return List.of(gid, branch);
     }
 
@@ -44,7 +44,7 @@ record BranchKey(String gid, String branch) {
      * changes. The names contain no spaces. The result is a UUID of version 8 (RFC 9562) with 122 bits of the
      * hash.
      */
-    String idempotencyKey(String scope, Operation of, int generation) {
+    public String idempotencyKey(String scope, Operation of, int generation) {
         String names = String.join(" ", scope, gid, branch, of.name())
                 + (generation == 0 ? "" : " " + generation);
         String hash = Payload.of(names.getBytes(StandardCharsets.US_ASCII)).sha256();
@@ -54,7 +54,7 @@ record BranchKey(String gid, String branch) {
     }
 
     /** The end of each message which says that this branch needs attention. */
-    String whatToDo(boolean isExternal) {
+    public String whatToDo(boolean isExternal) {
         return "With the participant's settings, run: " + TxnCommands.branch(isExternal, "show", toString());
     }
 

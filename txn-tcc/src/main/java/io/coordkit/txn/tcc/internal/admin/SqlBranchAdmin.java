@@ -1,4 +1,4 @@
-package io.coordkit.txn.tcc;
+package io.coordkit.txn.tcc.internal.admin;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.logging.LogText;
@@ -20,8 +20,18 @@ import io.coordkit.txn.internal.OpenBranch;
 import io.coordkit.txn.internal.PayloadSize;
 import io.coordkit.txn.internal.StoredValues;
 import io.coordkit.txn.internal.TxnCommands;
-import io.coordkit.txn.tcc.BranchNotes.Stop;
-import io.coordkit.txn.tcc.TccGuardRow.State;
+import io.coordkit.txn.tcc.internal.table.BranchAdvice;
+import io.coordkit.txn.tcc.internal.table.BranchKey;
+import io.coordkit.txn.tcc.internal.table.BranchNotes.Stop;
+import io.coordkit.txn.tcc.internal.table.ExternalCallTable;
+import io.coordkit.txn.tcc.internal.table.KeySalt;
+import io.coordkit.txn.tcc.internal.table.LoggerNames;
+import io.coordkit.txn.tcc.internal.table.NotesTable;
+import io.coordkit.txn.tcc.internal.table.RowTransactions;
+import io.coordkit.txn.tcc.internal.table.StoredBranch;
+import io.coordkit.txn.tcc.internal.table.TccGuardColumns;
+import io.coordkit.txn.tcc.internal.table.TccGuardRow.State;
+import io.coordkit.txn.tcc.internal.table.TccGuardTable;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,7 +42,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Carries out the actions of operators, each in one transaction on the locked row. Thread-safe. */
-final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source, StoredValues, OpenBranch.Stoppable {
+public final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source, StoredValues, OpenBranch.Stoppable {
     private static final Logger log = LoggerFactory.getLogger(LoggerNames.PARTICIPANT);
     private static final int PAGE = 1_000;
     private static final int MAX_NAME = 100;
@@ -54,7 +64,7 @@ final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source, Stored
         State apply(Statements sql, StoredBranch branch) throws SQLException;
     }
 
-    SqlBranchAdmin(RowTransactions rows, TccGuardColumns layout, Class<?> scripts, String participant, SettledResults results) {
+    public SqlBranchAdmin(RowTransactions rows, TccGuardColumns layout, Class<?> scripts, String participant, SettledResults results) {
         this(rows, layout, scripts, Optional.of(participant), Optional.of(results));
     }
 
@@ -73,7 +83,7 @@ final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source, Stored
         this.participant = participant;
     }
 
-    static List<BranchAdmin> open(DataSource source, Optional<String> schema, Class<?> scripts) {
+    public static List<BranchAdmin> open(DataSource source, Optional<String> schema, Class<?> scripts) {
         SqlClient client = new SqlClient(source, "The participants' database");
         return client.inspect(schema, (sql, tables) -> {
             RowTransactions rows = new RowTransactions(

@@ -1,9 +1,14 @@
-package io.coordkit.txn.tcc;
+package io.coordkit.txn.tcc.internal.admin;
 
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.OldestRow;
 import io.coordkit.txn.internal.AttentionCause;
-import io.coordkit.txn.tcc.TccGuardRow.State;
+import io.coordkit.txn.tcc.internal.table.BranchAdvice;
+import io.coordkit.txn.tcc.internal.table.BranchKey;
+import io.coordkit.txn.tcc.internal.table.NotesTable;
+import io.coordkit.txn.tcc.internal.table.StoredBranch;
+import io.coordkit.txn.tcc.internal.table.TccGuardColumns;
+import io.coordkit.txn.tcc.internal.table.TccGuardRow.State;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.ArrayList;
@@ -18,8 +23,12 @@ record BranchCauses(TccGuardColumns layout) {
 
     private record Group(String participant, String cause, long count, OldestRow oldest) {}
 
-    /** @param participant empty for all participants of the table */
-    List<AttentionCause> count(Statements sql, Optional<String> participant) throws SQLException {
+    /**
+     * Counts the branches by their cause.
+     *
+     * @param participant empty for all participants of the table
+     */
+    public List<AttentionCause> count(Statements sql, Optional<String> participant) throws SQLException {
         String open = "SELECT participant, state, CASE WHEN deadline_ms < "
                 + layout.dialect().nowMillis() + " - " + BranchAdvice.OVERDUE.toMillis()
                 + " THEN 1 ELSE 0 END AS overdue, "
