@@ -12,7 +12,7 @@ import java.sql.Statement;
 import java.time.Duration;
 
 /**
- * A process loses its lock without knowing it, and a fence refuses its write. The optional argument is the URI of a
+ * A process loses its lock without knowing it, and a fence rejects its write. The optional argument is the URI of a
  * lock store, such as {@code redis://localhost:6379}.
  */
 public class FencedLock {

@@ -24,7 +24,7 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
 
 /**
- * A shop and a warehouse, each with its own database and gRPC server. An order gets an id. Its transaction takes books
+ * A shop and a warehouse, each with its own database and gRPC server. An order gets an ID. Its transaction takes books
  * from the warehouse and credits from the shop's wallet, or neither. The warehouse reserves under a fenced lock.
  */
 public class GrpcOrders {

@@ -32,7 +32,7 @@ public class Invoices {
     private static void deliver(Inbox inbox, Message message) throws IOException, SQLException {
         receive(inbox, message); // a real destination calls a broker or a service here
         if (message.read(Codec.text()).equals("order-1") && message.attempt() == 1) {
-            throw new IOException("this example loses the first answer"); // Coordkit warns, and repeats
+            throw new IOException("this example loses the first answer"); // Coordkit warns, and retries
         }
     }
 
@@ -54,7 +54,7 @@ public class Invoices {
         }
     }
 
-    /** In the billing service: the invoice and the message's id commit together. */
+    /** In the billing service: the invoice and the message's ID commit together. */
     private static void receive(Inbox inbox, Message message) throws IOException, SQLException {
         String order = message.read(Codec.text());
         boolean isNew = inbox.once(message.id(), connection -> insert(connection, "invoices", order));

@@ -5,7 +5,7 @@ import io.coordkit.CoordkitConfig;
 import io.coordkit.id.IdText;
 import java.util.Properties;
 
-/** Issues small ascending ids, and ids that are ordered by time. The optional argument is a JDBC URL. */
+/** Issues small ascending IDs, and IDs that are ordered by time. The optional argument is a JDBC URL. */
 public class OrderIds {
 
     public static void main(String[] args) {

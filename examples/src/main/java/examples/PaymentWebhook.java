@@ -39,7 +39,7 @@ public class PaymentWebhook {
     static final Codec<Payment> JSON = JacksonCodecs.of(Payment.class);
     static final SagaSignal<Payment> PAID = SagaSignal.named("paid", JSON, Payment::id);
 
-    /** The saga's id is the order, and its input is the price. */
+    /** The saga's ID is the order, and its input is the price. */
     static Saga<Integer> checkout(CoordkitSetup setup) {
         SagaStep<Integer, Void> reserve = SagaStep.local(
                 "reserve",
@@ -64,13 +64,13 @@ public class PaymentWebhook {
     static int receive(Coordkit kit, byte[] body) {
         try {
             Payment payment = JSON.read(body);
-            // Providers repeat webhooks. So the payment's id commits in one transaction with the signal or the refund.
+            // Providers repeat webhooks. So the payment's ID commits in one transaction with the signal or the refund.
             kit.inbox("payments").once("succeeded " + payment.id(), transaction -> {
                 SignalOutcome outcome = kit.sagas().signal(transaction, payment.order(), PAID, payment);
                 if (outcome.isRejected()) {
                     refund(kit, transaction, payment); // it is too late, or the order has another payment
                 } else if (!outcome.isTaken()) {
-                    throw new IllegalStateException(payment + " got " + outcome); // rolls the payment's id back
+                    throw new IllegalStateException(payment + " got " + outcome); // rolls the payment's ID back
                 }
             });
             return 200;
@@ -99,7 +99,7 @@ public class PaymentWebhook {
         DataSource database = JdbcConnectionPool.create("jdbc:h2:mem:webhook;WRITE_DELAY=0", "", "");
         CoordkitSetup setup = Coordkit.on(database);
         Saga<Integer> checkout = checkout(setup);
-        // A message can arrive twice. So a real refund sends the payment's id to the provider as its idempotency key.
+        // A message can arrive twice. So a real refund sends the payment's ID to the provider as its idempotency key.
         setup.destination("refunds", message -> System.out.println("Refunded " + message.read(JSON)));
         HttpServer server = HttpServer.create(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), 0);
         try (Connection connection = database.getConnection();

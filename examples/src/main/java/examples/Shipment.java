@@ -23,7 +23,7 @@ import org.h2.jdbcx.JdbcConnectionPool;
 public class Shipment {
     record Order(int books, String city) {}
 
-    /** What the outside services promise: for a day, a repeated call with the same key gets the first answer. */
+    /** What the external services promise: for a day, a retried call with the same key gets the first answer. */
     private static final KeyGuarantee ONE_DAY = KeyGuarantee.repeatsAnswers(Duration.ofDays(1));
 
     /** A local step commits together with the saga's progress. Its result is the price. */
@@ -36,7 +36,7 @@ public class Shipment {
             },
             (step, order, cents) -> addBooks(step.connection(), order.books()));
 
-    /** An outside step can run several times, so it sends an idempotency key. */
+    /** An external step can run several times, so it sends an idempotency key. */
     static final SagaStep<Order, String> CHARGE = SagaStep.outside(
             "charge",
             ONE_DAY,
@@ -58,7 +58,7 @@ public class Shipment {
             .step(TAKE)
             .step(CHARGE)
             .pivot(SHIP) // may refuse, but cannot be undone
-            .then(MAIL); // is repeated until it succeeds
+            .then(MAIL); // is retried until it succeeds
 
     private static final Map<String, String> RECEIPTS = new ConcurrentHashMap<>();
 
@@ -70,7 +70,7 @@ public class Shipment {
             sql.execute("CREATE TABLE stock (books INT) AS VALUES 10");
 
             order(kit, "order-1", new Order(2, "Lisbon"));
-            order(kit, "order-1", new Order(2, "Lisbon")); // the same id starts nothing
+            order(kit, "order-1", new Order(2, "Lisbon")); // the same ID starts nothing
             order(kit, "order-2", new Order(5, "Atlantis")); // the money and the books go back
 
             try (ResultSet row = sql.executeQuery("SELECT books FROM stock")) {

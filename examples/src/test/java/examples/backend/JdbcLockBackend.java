@@ -109,7 +109,7 @@ final class JdbcLockBackend implements LockBackend {
      *
      * @param place the name of the database in messages, for example {@code jdbc:mysql://db:3306/app}
      * @param onClose closes what was opened only for this backend
-     * @throws ConfigurationException if the database is of another kind, may lose commits, or refuses the table
+     * @throws ConfigurationException if the database is of another kind, may lose commits, or rejects the table
      * @throws BackendUnreachableException if the database does not answer
      */
     static JdbcLockBackend open(DataSource database, String place, Runnable onClose) {
@@ -175,7 +175,7 @@ final class JdbcLockBackend implements LockBackend {
         onClose.run();
     }
 
-    /** A request for a lock, whose id is in the row while it holds the lock. Immutable, and equal only to itself. */
+    /** A request for a lock, whose ID is in the row while it holds the lock. Immutable, and equal only to itself. */
     private final class RowRequest implements Candidacy {
         private final String id = client + ":" + requests.incrementAndGet();
         private final String name;
@@ -279,7 +279,7 @@ final class JdbcLockBackend implements LockBackend {
         }
     }
 
-    /** Repeats an operation that was rolled back because of another transaction. Such a rollback is not a failure. */
+    /** Retries an operation that was rolled back because of another transaction. Such a rollback is not a failure. */
     private <T> T run(Function<Handle, T> operation) {
         for (int attempt = 1; true; attempt++) {
             try (Handle handle = jdbi.open()) {

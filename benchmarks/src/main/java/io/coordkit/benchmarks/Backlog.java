@@ -18,7 +18,7 @@ import java.util.concurrent.atomic.LongAdder;
 final class Backlog {
     static final String DESTINATION = "backlog";
     private static final int THREADS = 16;
-    /** The ids ascend, as those of the outbox do. */
+    /** The IDs ascend, as those of the outbox do. */
     private static final String INSERT = """
             INSERT INTO coordkit_outbox (id, destination, message_key, created_ms, failures, due_ms, body_size, body)
             SELECT id, '%s', %s, extract(epoch FROM now()) * 1000, 0, 0, length(account), account

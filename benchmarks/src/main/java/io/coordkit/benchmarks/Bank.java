@@ -18,7 +18,7 @@ import javax.sql.DataSource;
 
 /**
  * A database with accounts, and a pool of connections to it. A transfer runs {@link #TRY} for two random accounts, and
- * then {@link #CONFIRM} for both. Each confirm adds 1 to a balance, so the sum shows a lost or repeated step.
+ * then {@link #CONFIRM} for both. Each confirm adds 1 to a balance, so the sum shows a lost or duplicate step.
  * Thread-safe.
  */
 final class Bank implements AutoCloseable {

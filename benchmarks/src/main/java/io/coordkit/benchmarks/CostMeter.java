@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 final class CostMeter {
     private final ThreadMXBean threads = ManagementFactory.getPlatformMXBean(ThreadMXBean.class);
 
-    // The last values by the id of the thread or process, so that no sum falls when one of them ends.
+    // The last values by the ID of the thread or process, so that no sum falls when one of them ends.
     private final Map<Long, Long> waits = new ConcurrentHashMap<>();
     private final Map<Long, Long> bytes = new ConcurrentHashMap<>();
     private final Map<Long, Long> serverMicros = new ConcurrentHashMap<>();

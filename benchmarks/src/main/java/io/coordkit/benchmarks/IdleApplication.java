@@ -13,7 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The process that {@link IdleTable} watches. It uses each part of Coordkit once, and then does nothing. */
+/** The process that {@link IdleTable} watches. It uses each component of Coordkit once, and then does nothing. */
 final class IdleApplication {
     static final String THREADS = "threads";
     static final String BORROWED = "borrowed";

@@ -31,7 +31,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Offers a participant more orders than it can serve, with default settings. Its outside service has 4 workers, which
+ * Offers a participant more orders than it can serve, with default settings. Its external service has 4 workers, which
  * take 250 ms for a call. So it can try and confirm 8 orders a second. Orders arrive at a fixed rate, whatever their
  * answers are.
  */

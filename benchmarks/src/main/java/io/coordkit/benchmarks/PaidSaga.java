@@ -22,7 +22,7 @@ final class PaidSaga implements SignalTable.Receiver {
     private final Sagas sagas;
     private final Saga<String> definition;
 
-    /** @param atNextStep gets the saga's id when the step after the signal begins */
+    /** @param atNextStep gets the saga's ID when the step after the signal begins */
     PaidSaga(Sagas sagas, Consumer<String> atNextStep) {
         this.sagas = sagas;
         this.definition = Saga.named("checkout", 1, Codec.text())

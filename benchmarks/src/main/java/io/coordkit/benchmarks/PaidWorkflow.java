@@ -52,7 +52,7 @@ final class PaidWorkflow implements SignalTable.Receiver, AutoCloseable {
 
     /**
      * @param ofClient the pool of {@link #sendByClient}
-     * @param atNextStep gets the workflow's id when the step after the message begins
+     * @param atNextStep gets the workflow's ID when the step after the message begins
      */
     PaidWorkflow(DataSource pool, DataSource ofClient, Consumer<String> atNextStep) {
         this.dbos = new DBOS(DBOSConfig.defaults("bank").withAppVersion("1").withDataSource(pool));

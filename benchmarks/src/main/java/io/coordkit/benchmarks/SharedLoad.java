@@ -44,7 +44,7 @@ enum SharedLoad {
         Bank.update(connection, Bank.CREDIT, Bank.anyAccount());
     }
 
-    /** Opens a kit with default settings, which runs the sagas and delivers the messages. */
+    /** Opens a Coordkit instance with default settings, which runs the sagas and delivers the messages. */
     static Coordkit open(DataSource pool) {
         return Coordkit.on(pool)
                 .saga(SAGA)
@@ -60,7 +60,9 @@ enum SharedLoad {
         return this == OWN_SAGAS || this == WAITING_SAGAS;
     }
 
-    /** Adds to the backlog. The kit is closed before the commit, so this process does none of the work. */
+    /**
+     * Adds to the backlog. The Coordkit instance is closed before the commit, so this process does none of the work.
+     */
     void add(Bank bank, long count) throws SQLException {
         bank.commit(connection -> {
             try (Coordkit kit = open(bank.pool())) {
@@ -77,7 +79,7 @@ enum SharedLoad {
     }
 
     /**
-     * @param done grows by one for three steps, or for a message. A repeated delivery does not count
+     * @param done grows by one for three steps, or for a message. A duplicate delivery does not count
      * @param seconds the database's time, because this process may wait long for a processor
      */
     record Progress(long done, double seconds) {}

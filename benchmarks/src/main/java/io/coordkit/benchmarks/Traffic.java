@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The work around messages, which is the same for all programs. The sender's transaction freezes an amount in a random
- * account, and the receiver's transaction confirms it. So the sum of the balances shows a lost or repeated message.
+ * account, and the receiver's transaction confirms it. So the sum of the balances shows a lost or duplicate message.
  * Thread-safe, but only one program may send at a time.
  */
 final class Traffic {

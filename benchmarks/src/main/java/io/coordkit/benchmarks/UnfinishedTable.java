@@ -51,7 +51,7 @@ final class UnfinishedTable {
         return table;
     }
 
-    /** Returns the nanoseconds that one thread needs to commit the transactions, while the confirms are repeated. */
+    /** Returns the nanoseconds that one thread needs to commit the transactions, while the confirms are retried. */
     private static long leaveUnfinished(Path directory, int transactions) throws Exception {
         BranchEndpoint failing = call -> call.operation() == Operation.TRY
                 ? CompletableFuture.completedFuture(new BranchReply.Done())

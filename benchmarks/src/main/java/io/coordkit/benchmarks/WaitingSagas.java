@@ -10,7 +10,7 @@ import java.util.StringJoiner;
 
 /**
  * Fills the tables with sagas that wait for a signal. One of them starts through the API, and the others are copies of
- * its rows. Their ids lie between those of the transfers, so both use the same pages of the indexes.
+ * its rows. Their IDs lie between those of the transfers, so both use the same pages of the indexes.
  *
  * @param count the number of sagas, at least 2
  */

@@ -5,7 +5,7 @@ import java.time.Duration;
 
 /**
  * One kind of work that a process leaves unfinished, and that a process of another version finishes. Implementations
- * use only the public API of the third release. Stored data contains their names and texts, so do not change those.
+ * use only the public API of release 3. Stored data contains their names and texts, so do not change those.
  */
 interface Backlog extends AutoCloseable {
     Duration MAX_WAIT = Duration.ofMinutes(1);
@@ -14,7 +14,7 @@ interface Backlog extends AutoCloseable {
     /** Long enough for a living process on a busy machine. */
     Duration LEASE = Duration.ofSeconds(10);
 
-    /** A time limit that no hanging call reaches. */
+    /** A timeout that no hanging call reaches. */
     Duration CALL_TIMEOUT = Duration.ofHours(1);
 
     /** The longest retention of sagas. The tests can use the data of a release for this long. */

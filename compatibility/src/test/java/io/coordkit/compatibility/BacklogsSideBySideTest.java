@@ -19,7 +19,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
- * A released process and a current one share sagas, messages, inbox ids and branches. Then the process that
+ * A released process and a current one share sagas, messages, inbox IDs and branches. Then the process that
  * has created the tables is killed, and the other one finishes its work. Each {@link Backlog} has the assertions.
  */
 @Tag("compatibility")

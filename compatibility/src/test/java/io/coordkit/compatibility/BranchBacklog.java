@@ -37,7 +37,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Branches of a participant that calls an outside service, and of a usual participant with results. This class acts as
+ * Branches of a participant that calls an external service, and of a usual participant with results. This class acts as
  * their coordinator. A gid says where its branch stalls.
  */
 final class BranchBacklog implements Backlog {
@@ -46,7 +46,7 @@ final class BranchBacklog implements Backlog {
     private static final String LOG_NAME = "orders";
     private static final BranchReply DONE = new BranchReply.Done();
 
-    /** Its try hangs, and only the participant's inquiry ends it. */
+    /** Its try hangs, and only the participant's outcome query ends it. */
     private static final String ORPHAN = "orphan";
 
     private final Effects effects;
@@ -193,7 +193,7 @@ final class BranchBacklog implements Backlog {
         seats.close();
     }
 
-    /** A call hangs after it has taken effect. So a repeat with another key takes effect twice. */
+    /** A call hangs after it has taken effect. So a retry with another key takes effect twice. */
     private final class Provider implements OutsideSteps<String, String> {
         @Override
         public String onTry(OutsideCall call, String price) throws Exception {

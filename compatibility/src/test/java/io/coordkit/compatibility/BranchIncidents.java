@@ -25,7 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** Branches of a usual participant and of one with outside calls. A gid says what has happened to its branch. */
+/** Branches of a usual participant and of one with external calls. A gid says what has happened to its branch. */
 final class BranchIncidents extends Incidents {
     private static final BranchReply DONE = new BranchReply.Done();
     private static final int FAILURES_FOR_ATTENTION = 20;

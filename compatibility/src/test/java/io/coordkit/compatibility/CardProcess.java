@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** An outside participant that uses only the API of the third release. Each key of a confirm is an effect. */
+/** An external participant that uses only the API of release 3. Each key of a confirm is an effect. */
 record CardProcess(Effects effects, boolean fails) implements OutsideSteps<String, String> {
     /** The arguments are a JDBC URL, and the gids to confirm. Prints each answer. */
     public static void main(String[] arguments) {

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.UUID;
 import javax.sql.DataSource;
 
-/** A table of what has taken effect for each saga, message key or branch. It is also the memory of outside services. */
+/**
+ * A table of what has taken effect for each saga, message key or branch. It is also the memory of external services.
+ */
 final class Effects {
     private final DataSource database;
 
@@ -30,7 +32,7 @@ final class Effects {
         insert(connection, UUID.randomUUID().toString(), subject, what);
     }
 
-    /** Adds an effect as an outside service does: at once, and only for a new idempotency key. */
+    /** Adds an effect as an external service does: at once, and only for a new idempotency key. */
     void addOnce(String key, String subject, String what) throws SQLException {
         try (Connection connection = database.getConnection()) {
             insert(connection, key, subject, what);

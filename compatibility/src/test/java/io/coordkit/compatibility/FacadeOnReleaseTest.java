@@ -11,7 +11,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The contract of the facade must find the two ways in which the seventh release loses money. */
+/** The contract of the facade must find the two ways in which release 7 loses money. */
 @Tag("compatibility")
 class FacadeOnReleaseTest {
 

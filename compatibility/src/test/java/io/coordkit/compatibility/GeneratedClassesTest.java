@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * An application may have generated Java from the proto file of the second release. Those classes have the same names
+ * An application may have generated Java from the proto file of release 2. Those classes have the same names
  * as the ones in {@code txn-grpc}, and come first on the class path.
  */
 @Tag("compatibility")

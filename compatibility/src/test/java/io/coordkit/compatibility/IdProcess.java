@@ -17,7 +17,7 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * A process that issues ids for several tags. It begins when all processes of the test have opened their generators.
+ * A process that issues IDs for several tags. It begins when all processes of the test have opened their generators.
  * Later it closes its generators and opens new ones.
  */
 final class IdProcess {
@@ -30,7 +30,7 @@ final class IdProcess {
     private IdProcess() {}
 
     /**
-     * Arguments: a settings file, an output file for lines with a tag and an id, the number of processes, and the tags.
+     * Arguments: a settings file, an output file for lines with a tag and an ID, the number of processes, and the tags.
      * The output files of all processes are in the same directory.
      */
     public static void main(String[] arguments) throws Exception {
@@ -70,7 +70,7 @@ final class IdProcess {
         }
     }
 
-    /** Repeats the call while a store does not answer, because several new processes start at the same time. */
+    /** Retries the call while a store does not answer, because several new processes start at the same time. */
     static <T> T withRetries(Supplier<T> call) throws InterruptedException {
         long giveUp = System.nanoTime() + MAX_WAIT.toNanos();
         while (true) {

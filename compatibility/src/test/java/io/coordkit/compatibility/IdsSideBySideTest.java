@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Processes of two releases and the current version issue ids from the same stores. No id is issued twice. */
+/** Processes of two releases and the current version issue IDs from the same stores. No ID is issued twice. */
 @Tag("compatibility")
 class IdsSideBySideTest {
     private static final Duration LONG_ENOUGH = Duration.ofMinutes(4);
@@ -127,7 +127,7 @@ class IdsSideBySideTest {
                 for (String tag : tags.keySet()) {
                     assertThat(IdProcess.withRetries(kit.ids(tag)::next)).isGreaterThan(before.get(tag));
                 }
-                Files.createFile(ids(1)); // the released process begins to issue ids
+                Files.createFile(ids(1)); // the released process begins to issue IDs
                 for (int i = 0; i < 10 * IdProcess.IDS; i++) {
                     for (String tag : tags.keySet()) {
                         issued.add(tag + " " + IdProcess.withRetries(kit.ids(tag)::next));
@@ -140,7 +140,7 @@ class IdsSideBySideTest {
         assertThat(issued).doesNotHaveDuplicates();
     }
 
-    /** Stops the threads that renew worker numbers, as a pause of the process would. */
+    /** Stops the threads that renew worker IDs, as a pause of the process would. */
     private static final class RenewalGate implements CoordObserver {
         final Set<String> stopped = ConcurrentHashMap.newKeySet();
         final Set<String> lost = ConcurrentHashMap.newKeySet();

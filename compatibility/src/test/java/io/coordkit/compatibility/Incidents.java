@@ -13,7 +13,7 @@ import javax.sql.DataSource;
 
 /**
  * One kind of work that is stopped, is settled, or has counts of failures and deaths. Subclasses use only the public API
- * of the fourth release. Stored data contains their names and texts, so do not change those.
+ * of release 4. Stored data contains their names and texts, so do not change those.
  */
 abstract class Incidents implements AutoCloseable {
     static final int DEATHS = 5;

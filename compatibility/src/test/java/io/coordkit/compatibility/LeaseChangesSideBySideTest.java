@@ -194,7 +194,7 @@ class LeaseChangesSideBySideTest {
         }
     }
 
-    /** The second release has no admin for databases. */
+    /** Release 2 has no admin for databases. */
     @ParameterizedTest
     @EnumSource(names = {"REDIS", "REDLOCK", "ETCD", "ZOOKEEPER"})
     void releasedAdmin_takesLocksAndLeasesFromACurrentHolder(LockStore store) throws Exception {

@@ -26,7 +26,7 @@ class LocksSideBySideTest {
     }
 
     /**
-     * One process of the second release, one of this version with Lettuce and without Redisson, and one with Redisson.
+     * One process of release 2, one of this version with Lettuce and without Redisson, and one with Redisson.
      * Each subclass kills another one of them.
      */
     abstract static class ThreeKinds extends LockProcessesContract {

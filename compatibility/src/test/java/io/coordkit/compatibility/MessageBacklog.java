@@ -18,7 +18,7 @@ import java.time.Duration;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** Messages that are claimed, failed, skipped or untouched, and the ids in the inbox of their receiver. */
+/** Messages that are claimed, failed, skipped or untouched, and the IDs in the inbox of their receiver. */
 final class MessageBacklog implements Backlog {
     private static final String MAIL = "mail";
 

@@ -24,7 +24,7 @@ enum MigrationTool {
     LIQUIBASE;
 
     /**
-     * Applies the application's own migrations, and the scripts of these parts from the class path.
+     * Applies the application's own migrations, and the scripts of these components from the class path.
      *
      * @param own the folder with the application's migrations
      * @param parts their folders below {@code io/coordkit}

@@ -83,7 +83,7 @@ class MigrationToolsTest {
 
         Files.writeString(own.resolve("V2__second.sql"), "CREATE TABLE own_second (id INT)");
         tool.migrate(kind, database, own, ALL);
-        tool.migrate(kind, database, own, List.of("txn/saga")); // a part can also be removed
+        tool.migrate(kind, database, own, List.of("txn/saga")); // a component can also be removed
 
         Database.execute(database, "INSERT INTO own_second SELECT id FROM own_first");
         Map<String, Table> tables = tables(database);
@@ -203,7 +203,7 @@ class MigrationToolsTest {
                 });
     }
 
-    /** Does what the starts of all parts do. */
+    /** Does what the starts of all components do. */
     private static DataSource started(DataSource database) throws SQLException {
         forEachTable(
                 database,

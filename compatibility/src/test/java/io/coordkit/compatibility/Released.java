@@ -17,25 +17,25 @@ import org.junit.jupiter.params.provider.Arguments;
 
 /** Locates the jars and the data of the releases, and builds class paths. */
 final class Released {
-    /** The commit of the first release. */
+    /** The commit of release 1. */
     static final String FIRST = "4436835";
 
-    /** The commit of the second release. */
+    /** The commit of release 2. */
     static final String SECOND = "fa806adb";
 
-    /** The commit of the third release. */
+    /** The commit of release 3. */
     static final String THIRD = "e350e18e";
 
-    /** The commit of the fourth release. */
+    /** The commit of release 4. */
     static final String FOURTH = "5277d40a";
 
-    /** The commit of the fifth release. */
+    /** The commit of release 5. */
     static final String FIFTH = "1d5e86ec";
 
-    /** The commit of the sixth release. */
+    /** The commit of release 6. */
     static final String SIXTH = "3f231660";
 
-    /** The commit of the seventh release. */
+    /** The commit of release 7. */
     static final String SEVENTH = "691c3699";
 
     static final String LAST = SEVENTH;

@@ -47,9 +47,9 @@ import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
 
 /**
- * A process with shops that repeat their gids, and with participants of such shops. It calls only methods that the
- * third release has. The two sides meet in a directory, whose name begins with their transport. Ports, effects and
- * outcomes are files there. Nothing is closed, because the process is killed.
+ * A process with shops that retry their gids, and with participants of such shops. It calls only methods that release 3
+ * has. The two sides meet in a directory, whose name begins with their transport. Ports, effects and outcomes are files
+ * there. Nothing is closed, because the process is killed.
  */
 record RepeatingShop(Path directory) {
     private static final List<String> NAMES = List.of("card", "wallet", "voucher");

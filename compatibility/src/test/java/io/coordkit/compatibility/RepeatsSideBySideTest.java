@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Repeated gids with the third release on either side. Committed branches are always confirmed. */
+/** Retried gids with release 3 on either side. Committed branches are always confirmed. */
 @Tag("compatibility")
 class RepeatsSideBySideTest {
     private record Pair(RepeatingShop files, boolean isShopCurrent, boolean areParticipantsCurrent) {}

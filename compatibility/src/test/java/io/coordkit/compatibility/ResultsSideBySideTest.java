@@ -51,7 +51,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The second release has no results. Its coordinators, participants and guard tables meet those with results. */
+/** Release 2 has no results. Its coordinators, participants and guard tables meet those with results. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("compatibility")
 class ResultsSideBySideTest {

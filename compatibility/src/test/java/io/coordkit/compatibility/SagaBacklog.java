@@ -31,7 +31,9 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
 
-/** Sagas with local, remote and outside steps, and the guard of their participant. An id says where its saga stalls. */
+/**
+ * Sagas with local, remote and external steps, and the guard of their participant. An ID says where its saga stalls.
+ */
 final class SagaBacklog implements Backlog {
     /** Its components are not in the order that the JSON has. */
     record Order(BigDecimal price, String city) {}
@@ -212,7 +214,7 @@ final class SagaBacklog implements Backlog {
         payments.close();
     }
 
-    /** Loses replies after the guard has committed, so that the next owner of the saga repeats the call. */
+    /** Loses replies after the guard has committed, so that the next owner of the saga retries the call. */
     private final class LosingReplies implements SagaEndpoint {
         @Override
         public CompletionStage<TryReply> act(SagaCall call) {

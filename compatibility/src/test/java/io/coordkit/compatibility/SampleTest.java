@@ -84,7 +84,7 @@ class SampleTest {
     }
 
     /**
-     * Half of the orders are for salt, which was soon out of stock. The first release did not store this reason, so the
+     * Half of the orders are for salt, which was soon out of stock. Release 1 did not store this reason, so the
      * current sample answers such an order with another kind of reason.
      */
     @Test

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process of the third release would repeat a settled call with its old key. So it must leave that saga alone. */
+/** A process of release 3 would retry a resolved call with its old key. So it must leave that saga alone. */
 @Tag("compatibility")
 class SettledSagasSideBySideTest {
 

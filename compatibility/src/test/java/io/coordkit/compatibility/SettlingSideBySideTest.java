@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A process of the third release meets outside branches on which an operator has acted. */
+/** A process of release 3 meets external branches on which an operator has acted. */
 @Tag("compatibility")
 class SettlingSideBySideTest {
     @Test

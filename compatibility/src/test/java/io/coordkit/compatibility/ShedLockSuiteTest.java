@@ -33,7 +33,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
  * Runs ShedLock's own tests for lock providers on a {@link CoordkitLockProvider}. Two of the 15 need a lease below
- * 100 ms. Here they check that such a lease is refused, and then test the same behaviour with a longer one.
+ * 100 ms. Here they check that such a lease is rejected, and then test the same behaviour with a longer one.
  */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("slow")

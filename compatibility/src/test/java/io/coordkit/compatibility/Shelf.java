@@ -7,7 +7,7 @@ import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import java.time.Duration;
 
-/** Data for a store of locks: a held lock, an entered fence, issued ids and a leased worker number. */
+/** Data for a store of locks: a held lock, an entered fence, issued IDs and a leased worker ID. */
 final class Shelf {
     static final String LOCK = "sku:4711";
     static final String GUARDED = "stock:4711";
@@ -22,7 +22,7 @@ final class Shelf {
 
     private Shelf() {}
 
-    /** Lets the released version acquire everything and release nothing. Returns the token and the last id. */
+    /** Lets the released version acquire everything and release nothing. Returns the token and the last ID. */
     static String take(LockClient locks, Fence fence, RangeAllocator ranges, WorkerLeaseSource workers)
             throws Exception {
         Hold hold = locks.mutex(LOCK).acquire(Duration.ofSeconds(10));

@@ -34,7 +34,7 @@ final class Shop {
     static final int SOLD = 2;
     static final String TAG = "order";
     static final Duration WINDOW = Duration.ofSeconds(1);
-    /** The last id that the released version has issued. */
+    /** The last ID that the released version has issued. */
     static final long LAST_ID = 3_000;
 
     private static final String LOG_NAME = "orders";
@@ -42,7 +42,7 @@ final class Shop {
     private Shop() {}
 
     /**
-     * Leaves transactions, ids and a worker number behind. Closes nothing, because the process is killed afterwards.
+     * Leaves transactions, IDs and a worker ID behind. Closes nothing, because the process is killed afterwards.
      */
     static void leaveUnfinished(TxnLog log, DataSource stock) throws Exception {
         fill(stock);

@@ -24,8 +24,8 @@ import java.time.Duration;
 import java.util.Map;
 
 /**
- * A process that is a participant or a coordinator, as its standard input says. It calls only methods that the second
- * release has. Each line is {@code FILE COMMAND ARGUMENT}, and the answer goes to that file.
+ * A process that is a participant or a coordinator, as its standard input says. It calls only methods that release 2
+ * has. Each line is {@code FILE COMMAND ARGUMENT}, and the answer goes to that file.
  */
 final class ShopCommands {
     static final Duration MAX_WAIT = Duration.ofMinutes(2);

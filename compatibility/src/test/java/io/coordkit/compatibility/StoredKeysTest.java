@@ -39,7 +39,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 import org.redisson.api.RedissonClient;
 
-/** The current version reads the locks, fences and ids that each release left on Redis, in etcd and in databases. */
+/** The current version reads the locks, fences and IDs that each release left on Redis, in etcd and in databases. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("compatibility")
 class StoredKeysTest {
@@ -92,7 +92,7 @@ class StoredKeysTest {
         }
     }
 
-    /** The first release had no locks in databases. */
+    /** Release 1 had no locks in databases. */
     @ParameterizedTest
     @FieldSource("STORED")
     void rowsInDatabases_areUnderstood(String release, Database kind) throws Exception {

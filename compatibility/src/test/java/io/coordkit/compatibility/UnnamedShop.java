@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import org.jdbi.v3.core.Jdbi;
 import org.jspecify.annotations.Nullable;
 
-/** A service without a name that dies with unfinished transactions. It uses only the API of the fourth release. */
+/** A service without a name that dies with unfinished transactions. It uses only the API of release 4. */
 final class UnnamedShop {
     static final ParticipantType<String, Void> CARDS = ParticipantType.of("cards", Codec.text());
 

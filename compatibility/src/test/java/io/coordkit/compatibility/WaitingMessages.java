@@ -14,7 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
 
 /**
- * Messages of one key, with and without headers. Uses only the public API of the fifth release. Stored data contains the
+ * Messages of one key, with and without headers. Uses only the public API of release 5. Stored data contains the
  * names and texts, so do not change those.
  */
 final class WaitingMessages {

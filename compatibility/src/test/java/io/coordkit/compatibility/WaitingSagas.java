@@ -18,7 +18,7 @@ import java.util.List;
 import javax.sql.DataSource;
 
 /**
- * Sagas that sleep, wait for a signal, or have got their signal early. Uses only the public API of the fifth release.
+ * Sagas that sleep, wait for a signal, or have got their signal early. Uses only the public API of release 5.
  * Stored data contains the names and texts, so do not change those.
  */
 final class WaitingSagas {

@@ -8,7 +8,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Supplies one worker number from the configuration. Nothing checks that only one process uses this number. Immutable.
+ * Supplies one worker ID from the configuration. Nothing checks that only one process uses this worker ID. Immutable.
  */
 final class FixedWorker implements WorkerLeaseSource {
     private final String name;

@@ -1,7 +1,7 @@
 package io.coordkit.id;
 
 /**
- * The ids from {@code from} (inclusive) to {@code to} (exclusive).
+ * The IDs from {@code from} (inclusive) to {@code to} (exclusive).
  *
  * @param from at least 1
  * @param to greater than {@code from}
@@ -13,7 +13,7 @@ public record IdRange(long from, long to) {
         }
     }
 
-    /** The number of ids in the range. */
+    /** The number of IDs in the range. */
     public long size() {
         return to - from;
     }

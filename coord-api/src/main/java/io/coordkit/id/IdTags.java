@@ -3,7 +3,7 @@ package io.coordkit.id;
 import io.coordkit.internal.logging.LogText;
 
 /**
- * The rules for tags. A tag is the name of a sequence of ids, for example {@code order}. It has 1 to 128 characters and
+ * The rules for tags. A tag is the name of a sequence of IDs, for example {@code order}. It has 1 to 128 characters and
  * no control characters. It has no white space at either end, because some databases ignore such white space in
  * comparisons. Tags are case-sensitive: {@code Order} and {@code order} are different tags.
  */

@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * Opens a {@link RangeAllocator} by the URI of its store, for example {@code jdbc:mysql://localhost/ids}. A range
- * allocator reserves ranges of ids in a store.
+ * allocator reserves ranges of IDs in a store.
  */
 public final class RangeAllocators {
     private static final String MODULES = "id-store-sql, id-store-redis and id-store-etcd";

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The lease of one worker number. {@link StoredLeases} describes the protocol. */
+/** The lease of one worker ID. {@link StoredLeases} describes the protocol. */
 final class StoredLease implements WorkerLease {
     private static final Logger log = LoggerFactory.getLogger(StoredLease.class);
     private static final int ATTEMPTS = 10;
@@ -24,7 +24,7 @@ final class StoredLease implements WorkerLease {
     private final String owner;
     private volatile WorkerWindow window;
     /**
-     * The earliest time that this owner may put into an id. This field is set before the record is written, because the
+     * The earliest time that this owner may put into an ID. This field is set before the record is written, because the
      * store may write the record although its reply is lost.
      */
     private volatile Instant from;
@@ -90,7 +90,7 @@ final class StoredLease implements WorkerLease {
         Instant until = read.now().plus(length);
         @Nullable WorkerRecord found = entry == null ? null : entry.record();
         if (entry == null || found == null) {
-            // The store has lost the record. Before that, another generator may have taken the number. So this one
+            // The store has lost the record. Before that, another generator may have taken the worker ID. So this one
             // continues after all times that the other may have used, as a new owner does.
             from = later(from, until.plusMillis(1));
         } else if (!found.owner().equals(owner)) {
@@ -99,7 +99,7 @@ final class StoredLease implements WorkerLease {
                     : "it expired, and another generator has the number now";
             throw lost(lost);
         } else if (entry.usedUntil().isAfter(found.reservedUntil()) || isRaised(found)) {
-            // The store may have lost a newer record. Another generator may have used the number in the meantime.
+            // The store may have lost a newer record. Another generator may have used the worker ID in the meantime.
             from = later(from, entry.usedUntil().plusMillis(1));
         }
         if (found != null && !until.isAfter(found.reservedUntil())) {
@@ -137,8 +137,8 @@ final class StoredLease implements WorkerLease {
     }
 
     /**
-     * Marks the number as free, unless another generator has taken it. Returns false if the record has changed since it
-     * was read. A renewal that is still running can change it.
+     * Marks the worker ID as free, unless another generator has taken it. Returns false if the record has changed since
+     * it was read. A renewal that is still running can change it.
      */
     private boolean free(Instant lastUsed) {
         Records read = source.call(tag, () -> records.read(tag, worker, length));
@@ -146,7 +146,7 @@ final class StoredLease implements WorkerLease {
         if (found == null || !found.owner().equals(owner)) {
             return true;
         }
-        // The stored time must not be before the latest time that an earlier owner may have put into an id.
+        // The stored time must not be before the latest time that an earlier owner may have put into an ID.
         WorkerRecord free = new WorkerRecord(
                 WorkerRecord.NOBODY, later(lastUsed, isRaised(found) ? found.reservedUntil() : from.minusMillis(1)));
         return source.call(tag, () -> records.replace(tag, worker, found, free, read.now(), length));

@@ -19,24 +19,25 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Leases worker numbers through records in a store. A worker number is a part of each id, and distinguishes the
- * generators that issue ids at the same time. With each lease, a generator reserves a <em>time window</em>: it may put
- * only times in this window into its ids.
+ * Leases worker IDs through records in a store. A worker ID is a part of each ID, and distinguishes the
+ * generators that issue IDs at the same time. With each lease, a generator reserves a <em>time window</em>: it may put
+ * only times in this window into its IDs.
  *
- * <p><b>The record</b> of a worker number contains its owner and {@code reservedUntil}. This is the latest time that
- * ids with this number may contain. A generator extends {@code reservedUntil} by compare-and-set before it uses the new
- * times, so no issued id contains a later time. The next owner of the number starts right after {@code reservedUntil}.
- * So two owners never use the same time, even if their clocks are wrong or one of them was paused for long.
+ * <p><b>The record</b> of a worker ID contains its owner and {@code reservedUntil}. This is the latest time that
+ * IDs with this worker ID may contain. A generator extends {@code reservedUntil} by compare-and-set before it uses the
+ * new times, so no issued ID contains a later time. The next owner of the worker ID starts right after
+ * {@code reservedUntil}. So two owners never use the same time, even if their clocks are wrong or one of them was
+ * paused for long.
  *
  * <p><b>The limit.</b> When a generator writes {@code reservedUntil}, the value is at most the store's clock plus the
- * length of the window. If a record is missing, it was never written or the store has lost it. The number may then have
- * been used up to this limit, so its next owner starts after the limit. The limit also helps if a process crashes and
- * restarts again and again. Without the limit, each start would reserve times further in the future. With the limit,
- * the new generator takes another number or waits.
+ * length of the window. If a record is missing, it was never written or the store has lost it. The worker ID may then
+ * have been used up to this limit, so its next owner starts after the limit. The limit also helps if a process crashes
+ * and restarts again and again. Without the limit, each start would reserve times further in the future. With the
+ * limit, the new generator takes another worker ID or waits.
  *
- * <p><b>Expiry.</b> A number is free when the store's clock has passed {@code reservedUntil}. It is free earlier if its
- * owner has released it, or if the owner's session with the store has ended. An owner that renews late keeps the number
- * unless another generator has taken it.
+ * <p><b>Expiry.</b> A worker ID is free when the store's clock has passed {@code reservedUntil}. It is free earlier if
+ * its owner has released it, or if the owner's session with the store has ended. An owner that renews late keeps the
+ * worker ID unless another generator has taken it.
  *
  * <p>Thread-safe.
  */
@@ -45,8 +46,8 @@ final class StoredLeases implements WorkerLeaseSource, WorkerReader {
     private static final Duration MAX_WINDOW = Duration.ofHours(1);
     private static final int ATTEMPTS = 200;
     /**
-     * A new generator chooses at random among up to this many free numbers. So generators that start at the same time
-     * rarely choose the same number.
+     * A new generator chooses at random among up to this many free worker IDs. So generators that start at the same
+     * time rarely choose the same worker ID.
      */
     private static final int SPREAD = 64;
 
@@ -109,11 +110,11 @@ final class StoredLeases implements WorkerLeaseSource, WorkerReader {
         return new WorkerWindow(until.minus(window), until.plusMillis(1), until);
     }
 
-    /** A free worker number, and its record in the store if there is one. */
+    /** A free worker ID, and its record in the store if there is one. */
     private record Candidate(int worker, @Nullable WorkerRecord record, Instant usedUntil) {}
 
     /**
-     * Chooses a free worker number. Numbers with a record are preferred, and among them those that were unused for
+     * Chooses a free worker ID. Numbers with a record are preferred, and among them those that were unused for
      * longest, because they can be used with little or no waiting.
      */
     private static Optional<Candidate> choose(Records read, int workers, Duration window) {
@@ -126,7 +127,7 @@ final class StoredLeases implements WorkerLeaseSource, WorkerReader {
                 .sorted(Comparator.comparing(Entry::usedUntil).thenComparing(Entry::worker))
                 .toList();
         if (!free.isEmpty()) {
-            // If few numbers are free, this takes the one that was unused for longest. Its last owner may only be
+            // If few worker IDs are free, this takes the one that was unused for longest. Its last owner may only be
             // paused, and is then least likely to continue.
             Entry entry = free.get(ThreadLocalRandom.current().nextInt(Math.min(1 + free.size() / 4, SPREAD)));
             return Optional.of(new Candidate(entry.worker(), entry.record(), entry.usedUntil()));

@@ -8,8 +8,8 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * What a source of worker numbers guarantees, and under which assumptions. A worker number is a part of each snowflake
- * id, and distinguishes the generators that run at the same time. Immutable.
+ * What a source of worker IDs guarantees, and under which assumptions. A worker ID is a part of each snowflake
+ * ID, and distinguishes the generators that run at the same time. Immutable.
  *
  * @param source the name of the source, for messages
  * @param promised the guarantees, each with a sentence that states its assumption

@@ -5,23 +5,23 @@ import java.time.InstantSource;
 import java.util.Optional;
 
 /**
- * The right of one generator to use a worker number in its ids, together with a range of times. A worker number
- * distinguishes generators that issue ids at the same time.
+ * The right of one generator to use a worker ID in its IDs, together with a range of times. A worker ID
+ * distinguishes generators that issue IDs at the same time.
  *
  * <p>Thread-safe, but only one thread may renew the lease. Calls block for a few round trips to the store.
  */
 public interface WorkerLease {
 
-    /** Returns the worker number, 0 or greater. */
+    /** Returns the worker ID, 0 or greater. */
     int worker();
 
-    /** Returns the times that the generator may put into ids, according to the latest answer from the store. */
+    /** Returns the times that the generator may put into IDs, according to the latest answer from the store. */
     WorkerWindow window();
 
     /**
-     * Returns the clock from which the generator takes the times for its ids. Empty if the worker number is leased from
-     * a store, because the times then come from that store. Generators in one process share one sequence of ids if they
-     * have the same tag, worker number and clock.
+     * Returns the clock from which the generator takes the times for its IDs. Empty if the worker ID is leased from
+     * a store, because the times then come from that store. Generators in one process share one sequence of IDs if they
+     * have the same tag, worker ID and clock.
      */
     default Optional<InstantSource> clock() {
         return Optional.empty();
@@ -31,17 +31,17 @@ public interface WorkerLease {
      * Extends the window as far as the store's clock allows, and returns the new window. After a success, only the
      * times in the new window may be used. If the call fails, times that were reserved earlier stay reserved.
      *
-     * @throws WorkerLeaseLostException if another generator has taken the number
+     * @throws WorkerLeaseLostException if another generator has taken the worker ID
      * @throws IdUnavailableException if the store did not answer; the store may have extended the window nevertheless
      */
     WorkerWindow renew();
 
     /**
-     * Releases the worker number, so that its next owner can start right after {@code lastUsed} instead of after the
-     * whole window. The generator must not issue ids after this call. If the store does not answer, the number becomes
-     * free when the lease expires. Repeated calls, and calls on a lost lease, do nothing.
+     * Releases the worker ID, so that its next owner can start right after {@code lastUsed} instead of after the
+     * whole window. The generator must not issue IDs after this call. If the store does not answer, the worker ID
+     * becomes free when the lease expires. Repeated calls, and calls on a lost lease, do nothing.
      *
-     * @param lastUsed the latest time in any issued id; if no id was issued, any time before the start of the window
+     * @param lastUsed the latest time in any issued ID; if no ID was issued, any time before the start of the window
      */
     void release(Instant lastUsed);
 }

@@ -1,10 +1,10 @@
 package io.coordkit.id;
 
 /**
- * The generator has lost the lease of its worker number, usually because the lease expired and another generator has
- * taken the number. Its earlier ids are unique, because it used only times that were reserved for it.
+ * The generator has lost the lease of its worker ID, usually because the lease expired and another generator has
+ * taken the worker ID. Its earlier IDs are unique, because it used only times that were reserved for it.
  *
- * <p>A generator leases another number by itself, so try again later. A {@link WorkerLease} stays lost.
+ * <p>A generator leases another worker ID by itself, so try again later. A {@link WorkerLease} stays lost.
  */
 public final class WorkerLeaseLostException extends IdUnavailableException {
     private static final long serialVersionUID = 1L;
@@ -12,7 +12,7 @@ public final class WorkerLeaseLostException extends IdUnavailableException {
     private final int worker;
     private final String reason;
 
-    /** Creates an exception for a lost worker number. The reason says how the number was lost. */
+    /** Creates an exception for a lost worker ID. The reason says how the worker ID was lost. */
     public WorkerLeaseLostException(String tag, int worker, String reason) {
         super(
                 Kind.LOST,
@@ -24,12 +24,12 @@ public final class WorkerLeaseLostException extends IdUnavailableException {
         this.reason = reason;
     }
 
-    /** Returns the lost worker number. */
+    /** Returns the lost worker ID. */
     public int worker() {
         return worker;
     }
 
-    /** Returns how the number was lost, for example that another generator has taken it. */
+    /** Returns how the worker ID was lost, for example that another generator has taken it. */
     public String reason() {
         return reason;
     }

@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Creates sources of worker numbers. A worker number is a part of each id, and distinguishes the generators of a tag.
+ * Creates sources of worker IDs. A worker ID is a part of each ID, and distinguishes the generators of a tag.
  */
 public final class WorkerLeases {
     private static final Pattern ORDINAL = Pattern.compile("(?!ip(?:-\\d+){4}$).*-(\\d{1,9})");
@@ -25,7 +25,7 @@ public final class WorkerLeases {
     private WorkerLeases() {}
 
     /**
-     * Opens a source that leases worker numbers from a store. The module for that store must be on the class path.
+     * Opens a source that leases worker IDs from a store. The module for that store must be on the class path.
      *
      * @param uri for example {@code jdbc:mysql://localhost/ids} or {@code redis://localhost:6379}, or {@code app:} and
      *     the name of a client object in the settings
@@ -61,16 +61,16 @@ public final class WorkerLeases {
     }
 
     /**
-     * Returns a source that leases worker numbers from the given store. Closing the source also closes {@code records}.
+     * Returns a source that leases worker IDs from the given store. Closing the source also closes {@code records}.
      */
     public static WorkerLeaseSource on(WorkerRecords records) {
         return new StoredLeases(records);
     }
 
     /**
-     * Returns a source that always supplies the given worker number. Ids repeat if two processes use the number at the
-     * same time. Ids can also repeat after a restart, if the wall clock is then behind the last id of the previous
-     * process. Generators in one process can share the number safely.
+     * Returns a source that always supplies the given worker ID. IDs repeat if two processes use the worker ID at the
+     * same time. IDs can also repeat after a restart, if the wall clock is then behind the last ID of the previous
+     * process. Generators in one process can share the worker ID safely.
      */
     public static WorkerLeaseSource fixed(int worker) {
         return fixed(worker, InstantSource.system());
@@ -91,7 +91,7 @@ public final class WorkerLeases {
      * guarantees no more than {@link #fixed}.
      *
      * <p>If a pod uses the network of its node, its host name is the name of the node, which may also end in a number.
-     * Give such a pod a fixed number, or use a worker store.
+     * Give such a pod a fixed worker ID, or use a worker store.
      *
      * @throws ConfigurationException if the name does not end in a hyphen and a number
      */

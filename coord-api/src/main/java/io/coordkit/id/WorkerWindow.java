@@ -3,11 +3,12 @@ package io.coordkit.id;
 import java.time.Instant;
 
 /**
- * The range of times that one owner of a worker number may put into ids. The store records the range before the owner
- * uses it. The windows of different owners of one number never overlap. All times are in whole milliseconds. Immutable.
+ * The range of times that one owner of a worker ID may put into IDs. The store records the range before the owner
+ * uses it. The windows of different owners of one worker ID never overlap. All times are in whole milliseconds.
+ * Immutable.
  *
  * @param storeNow the store's clock when the window was recorded
- * @param from the first usable time. It is right after the latest time that an earlier owner may have put into an id,
+ * @param from the first usable time. It is right after the latest time that an earlier owner may have put into an ID,
  *     and is often long past
  * @param until the last usable time. If it is before {@code from}, no time can be used until a later renewal
  */

@@ -11,29 +11,29 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Limits how long the parts of one service take to close, all together. Each part waits for its store, and during an
- * outage these waits would add up to more than a container's grace period.
+ * Limits how long the components of one service take to close, all together. Each component waits for its store, and
+ * during an outage these waits would add up to more than a container's grace period.
  *
- * <p>The waits for the application's code end first, see {@link #graceLeft}. So a part has refused the commits of that
- * code before a later part releases its locks.
+ * <p>The waits for the application's code end first, see {@link #graceLeft}. So a component has rejected the commits of
+ * that code before a later component releases its locks.
  *
- * <p>A part that is late continues to close in the background. Nothing is lost if the process ends meanwhile, because
- * every part survives a crash. Only the time inside {@link #close} counts, so an application may close its own objects
- * between two parts. Thread-safe.
+ * <p>A component that is late continues to close in the background. Nothing is lost if the process ends meanwhile,
+ * because every component survives a crash. Only the time inside {@link #close} counts, so an application may close its
+ * own objects between two components. Thread-safe.
  */
 public final class CloseDeadline {
     /** A second less than the manual promises. */
     private static final Duration LIMIT = Duration.ofSeconds(14);
 
-    /** The end of the limit is kept for the later parts, whose stores may be healthy. */
+    /** The end of the limit is kept for the later components, whose stores may be healthy. */
     private static final Duration RESERVE = Duration.ofSeconds(3);
 
     private static final Duration SHARE_OF_RESERVE = Duration.ofMillis(300);
 
-    /** Ends before the reserve begins, so that a part can still tidy up in its store. */
+    /** Ends before the reserve begins, so that a component can still tidy up in its store. */
     private static final Duration LIMIT_FOR_CODE = Duration.ofSeconds(10);
 
-    /** By {@link System#nanoTime}. Only the threads that close a part have it, and they do nothing else. */
+    /** By {@link System#nanoTime}. Only the threads that close a component have it, and they do nothing else. */
     private static final ThreadLocal<@Nullable Long> END_OF_GRACE = new ThreadLocal<>();
 
     private static final Logger log = LoggerFactory.getLogger(CloseDeadline.class);
@@ -45,13 +45,13 @@ public final class CloseDeadline {
         this.threads = threads;
     }
 
-    /** Shortens a wait for the application's code, if this thread closes a part within a deadline. */
+    /** Shortens a wait for the application's code, if this thread closes a component within a deadline. */
     public static Duration graceLeft(Duration usual) {
         Long end = END_OF_GRACE.get();
         return end == null ? usual : Duration.ofNanos(Math.min(usual.toNanos(), Math.max(0, end - System.nanoTime())));
     }
 
-    /** Closes a part, and waits for that as long as the limit allows. */
+    /** Closes a component, and waits for that as long as the limit allows. */
     public void close(String part, Runnable close) {
         Duration left = LIMIT.minusNanos(usedNanos.get());
         Duration share = Collections.min(List.of(left, SHARE_OF_RESERVE));

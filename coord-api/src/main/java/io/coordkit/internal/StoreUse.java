@@ -9,8 +9,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where one part of Coordkit keeps its data. The application logs this at its start, and coordctl and the console show
- * it in the same words. It contains no secret.
+ * Where one component of Coordkit keeps its data. The application logs this at its start, and coordctl and the console
+ * show it in the same words. It contains no secret.
  *
  * @param part the name after {@code coordkit.}, such as {@code locks} or {@code ids.order}
  * @param address without account and parameters. A client whose address is unknown has its name, such as {@code app:etcd}

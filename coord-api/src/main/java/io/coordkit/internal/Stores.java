@@ -12,7 +12,7 @@ import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Collects and logs the stores of an application, and keeps what its parts share of them. Thread-safe. */
+/** Collects and logs the stores of an application, and keeps what its components share of them. Thread-safe. */
 public final class Stores {
 
     private static final Logger log = LoggerFactory.getLogger(Stores.class);
@@ -27,7 +27,7 @@ public final class Stores {
         addresses.put(client, address);
     }
 
-    /** Returns the stores, sorted by part. Asks no store. One that has never answered is missing. */
+    /** Returns the stores, sorted by component. Asks no store. One that has never answered is missing. */
     public List<StoreUse> all() {
         return uses.values().stream()
                 .sorted(Comparator.comparing(StoreUse::part).thenComparing(StoreUse::address))
@@ -39,7 +39,7 @@ public final class Stores {
         return addresses.getOrDefault(value.strip(), value);
     }
 
-    /** Returns the poll that all parts of the application share for a table. */
+    /** Returns the poll that all components of the application share for a table. */
     public SharedPoll pollOf(DataSource source, String qualifiedName) {
         return polls.computeIfAbsent(source, first -> new ConcurrentHashMap<>())
                 .computeIfAbsent(qualifiedName, first -> new SharedPoll(System::nanoTime));

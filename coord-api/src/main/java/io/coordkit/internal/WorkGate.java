@@ -20,12 +20,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Admits the application's code that one part runs, and ends it when the part closes. All parts close in the same three
- * phases:
+ * Admits the application's code that one component runs, and ends it when the component closes. All components close in
+ * the same three phases:
  *
  * <ol>
  *   <li>They take no new work.
- *   <li>They wait for the running work, which can still use every part.
+ *   <li>They wait for the running work, which can still use every component.
  *   <li>After {@link #GRACE}, its {@link Pass} expires. The work may run on, but Coordkit commits nothing for its thread.
  * </ol>
  *
@@ -37,7 +37,7 @@ public final class WorkGate {
 
     private static final Logger log = LoggerFactory.getLogger(WorkGate.class);
 
-    /** Belongs to the thread and not to a gate, because the work of one part commits through other parts. */
+    /** Belongs to the thread and not to a gate, because the work of one component commits through other components. */
     private static final ThreadLocal<@Nullable Pass> CURRENT = new ThreadLocal<>();
 
     private final String part;
@@ -48,9 +48,12 @@ public final class WorkGate {
     private volatile boolean hasExpiredWork;
     private volatile boolean isAwaited;
 
-    /** A part that starts work by itself. Several such parts close together, because their work may use each other. */
+    /**
+     * A component that starts work by itself. Several such components close together, because their work may use each
+     * other.
+     */
     public interface Owner {
-        /** Internal: the gate of the part's deliveries, steps or served calls. */
+        /** Internal: the gate of the component's deliveries, steps or served calls. */
         WorkGate gate();
     }
 
@@ -62,7 +65,7 @@ public final class WorkGate {
     /**
      * Returns a gate for the work that Coordkit starts: deliveries, steps and served calls.
      *
-     * @param part names the part at the beginning of a message
+     * @param part names the component at the beginning of a message
      */
     public static WorkGate forStartedWork(String part) {
         return new WorkGate(part, false);
@@ -104,7 +107,7 @@ public final class WorkGate {
         return Stream.iterate(CURRENT.get(), Objects::nonNull, pass -> pass.outer);
     }
 
-    /** Throws an {@link IllegalStateException} if this thread's work has outlasted the close of its part. */
+    /** Throws an {@link IllegalStateException} if this thread's work has outlasted the close of its component. */
     public static void requireNotExpired() {
         for (Pass pass = CURRENT.get(); pass != null; pass = pass.outer) {
             if (pass.isExpired) {
@@ -114,12 +117,12 @@ public final class WorkGate {
         }
     }
 
-    /** Whether the part may begin work by itself. */
+    /** Whether the component may begin work by itself. */
     public boolean isOpen() {
         return isOpen && !isHeld;
     }
 
-    /** Keeps the part from beginning work by itself until this start has succeeded. */
+    /** Keeps the component from beginning work by itself until this start has succeeded. */
     public void opensWith(CompletionStage<?> start) {
         isHeld = true;
         start.thenRun(() -> isHeld = false);
@@ -130,7 +133,7 @@ public final class WorkGate {
         return hasExpiredWork;
     }
 
-    /** Notes that the application has given work to the part, and so may wait for that work. */
+    /** Notes that the application has given work to the component, and so may wait for that work. */
     public void markAwaited() {
         if (!isAwaited) {
             isAwaited = true;
@@ -142,7 +145,7 @@ public final class WorkGate {
         return isAwaited;
     }
 
-    /** Admits work. The caller closes the pass. Empty if the part takes no new work. */
+    /** Admits work. The caller closes the pass. Empty if the component takes no new work. */
     public Optional<Pass> tryEnter() {
         Pass pass = new Pass();
         passes.add(pass); // first, so that a simultaneous close either sees the pass or is seen
@@ -157,7 +160,7 @@ public final class WorkGate {
         return Optional.of(pass);
     }
 
-    /** As {@link #tryEnter}, but throws an {@link IllegalStateException} if the part takes no new work. */
+    /** As {@link #tryEnter}, but throws an {@link IllegalStateException} if the component takes no new work. */
     public Pass enter() {
         return tryEnter().orElseThrow(() -> new IllegalStateException(part + " is closed"));
     }

@@ -4,7 +4,7 @@ import java.util.Locale;
 
 /**
  * Creates marks that show which of two lock holders is newer, for stores that cannot compare 64-bit numbers. Store the
- * newest mark beside the protected data, and refuse writes of a holder with an older mark. A mark is a text that
+ * newest mark beside the protected data, and reject writes of a holder with an older mark. A mark is a text that
  * consists of an era, which is a number that you configure, and the holder's fencing token. Newer marks sort after
  * older ones, both by character and by byte.
  */

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A backend whose store did not answer when the client was opened. Each lock request tries to connect again, and all
- * requests share one attempt at a time. The lock client repeats failed requests by its own schedule. Thread-safe.
+ * requests share one attempt at a time. The lock client retries failed requests by its own schedule. Thread-safe.
  */
 final class LazyBackend implements LockBackend {
     private final String name;

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>Get an instance from {@link LockClient#admin}. Thread-safe. Each call to the store waits up to 10 seconds for the
  * answer, and then throws a {@link BackendUnreachableException}. Even then, a forced release may have taken effect, and
- * the lock may have a new holder. So inspect the lock before you repeat the call, or you may take the lock from that
+ * the lock may have a new holder. So inspect the lock before you retry the call, or you may take the lock from that
  * holder.
  */
 public final class LockAdmin {
@@ -162,7 +162,7 @@ public final class LockAdmin {
     }
 
     /**
-     * Takes a lock from its holder, without the risk that two clients hold it at the same time. The store refuses the
+     * Takes a lock from its holder, without the risk that two clients hold it at the same time. The store rejects the
      * holder's renewals from now on. The holder learns of the loss and the reason at its next renewal, at most a third
      * of the TTL from now. The next client gets the lock when the holder has released it, or when the TTL or the lease
      * has passed in the store. The old holder treats its lock as expired before that time.

@@ -20,7 +20,7 @@ import java.util.Optional;
  * waiters only poll.
  *
  * @param name the name of the lock
- * @param holder identifies the lock request that has the lock. It begins with the host and the process id of the client
+ * @param holder identifies the lock request that has the lock. It begins with the host and the process ID of the client
  *     and a random number, as in {@code web-1.4711.09af...}
  * @param grant the number that the store gave to this holder. The holder's token is made from it; see
  *     {@link #leastToken}

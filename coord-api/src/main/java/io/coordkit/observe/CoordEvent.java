@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * An event in the life of a lock, an id generator, a transaction, a saga or a message. The events of sagas are in
+ * An event in the life of a lock, an ID generator, a transaction, a saga or a message. The events of sagas are in
  * {@link io.coordkit.saga.SagaEvent}, and those of messages in {@link io.coordkit.outbox.OutboxEvent}. Later versions
  * may add kinds of events, so an observer must ignore kinds that it does not know.
  */
@@ -54,10 +54,10 @@ public interface CoordEvent {
             implements CoordEvent {}
 
     /**
-     * An id generator has received a range of ids from its store.
+     * An ID generator has received a range of IDs from its store.
      *
-     * @param from the first id of the range
-     * @param to the first id after the range
+     * @param from the first ID of the range
+     * @param to the first ID after the range
      * @param took how long the request took
      */
     record IdRangeAllocated(String tag, long from, long to, Duration took) implements CoordEvent {}
@@ -71,34 +71,34 @@ public interface CoordEvent {
      */
     record IdCounterWentBack(String tag, long expected, long found) implements CoordEvent {}
 
-    /** A caller had to wait for an id, because the generator waited for its clock or for a new range of ids. */
+    /** A caller had to wait for an ID, because the generator waited for its clock or for a new range of IDs. */
     record IdStalled(String tag, String reason, Duration waited) implements CoordEvent {}
 
     /**
-     * An id generator has obtained its worker number. This number is a part of all its ids, and distinguishes it from
+     * An ID generator has obtained its worker ID. The worker ID is a part of all its IDs, and distinguishes it from
      * other generators.
      *
-     * @param source where the number comes from, for example {@code redis} or {@code fixed}
-     * @param from the earliest timestamp that the generator may put into its ids
+     * @param source where the worker ID comes from, for example {@code redis} or {@code fixed}
+     * @param from the earliest timestamp that the generator may put into its IDs
      */
     record WorkerLeaseAcquired(String tag, int worker, String source, Instant from) implements CoordEvent {}
 
-    /** The lease of a worker number was renewed. The generator may issue ids with times up to {@code until}. */
+    /** The lease of a worker ID was renewed. The generator may issue IDs with times up to {@code until}. */
     record WorkerLeaseRenewed(String tag, int worker, Instant until) implements CoordEvent {}
 
     /**
-     * The lease of a worker number could not be renewed, for example because the store did not answer. The generator
-     * can still issue ids until its reserved time ends. Also reports each failed attempt to replace a lost number.
+     * The lease of a worker ID could not be renewed, for example because the store did not answer. The generator
+     * can still issue IDs until its reserved time ends. Also reports each failed attempt to replace a lost worker ID.
      */
     record WorkerLeaseRenewalFailed(String tag, int worker, String error) implements CoordEvent {}
 
     /**
-     * An id generator has lost its worker number to another generator. It issues no ids until it has another number,
+     * An ID generator has lost its worker ID to another generator. It issues no IDs until it has another worker ID,
      * which {@link WorkerLeaseAcquired} reports.
      */
     record WorkerLeaseLost(String tag, int worker, String reason) implements CoordEvent {}
 
-    /** An id generator has returned its worker number. None of its ids contains a later time than {@code lastUsed}. */
+    /** An ID generator has returned its worker ID. None of its IDs contains a later time than {@code lastUsed}. */
     record WorkerLeaseReleased(String tag, int worker, Instant lastUsed) implements CoordEvent {}
 
     /**

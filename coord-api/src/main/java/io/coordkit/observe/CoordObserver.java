@@ -1,7 +1,7 @@
 package io.coordkit.observe;
 
 /**
- * Receives the events of all locks, id generators, transactions, sagas and messages, for example for metrics.
+ * Receives the events of all locks, ID generators, transactions, sagas and messages, for example for metrics.
  *
  * <p>{@link #on} is called on the thread that causes the event, which may be an I/O thread. So an observer must be
  * thread-safe and fast, and must not block. If it throws an exception, the exception is logged and has no other effect.

@@ -1,4 +1,4 @@
-/** The events of all parts, for metrics and logs. */
+/** The events of all components, for metrics and logs. */
 @NullMarked
 package io.coordkit.observe;
 

@@ -31,7 +31,7 @@ public interface OutboxEvent extends CoordEvent {
     }
 
     /**
-     * An attempt to deliver a message has failed. The message will be repeated, and later messages with its key wait
+     * An attempt to deliver a message has failed. The message will be retried, and later messages with its key wait
      * until it succeeds.
      */
     interface Failed extends OutboxEvent {

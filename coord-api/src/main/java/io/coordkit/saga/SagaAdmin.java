@@ -22,17 +22,17 @@ import java.util.Optional;
  *
  * <ul>
  *   <li><b>A result cannot be stored.</b> Repair its class or codec, and retry. A remote or external step has already
- *       taken effect, so you can also cancel the saga, or settle the step with a valid result.
- *   <li><b>A step has refused after the pivot.</b> Remove the reason, and retry. If an external service keeps refusing
- *       the idempotency key, or may have forgotten it, look the key up there, and settle the call.
+ *       taken effect, so you can also cancel the saga, or resolve the step with a valid result.
+ *   <li><b>A step has refused after the pivot.</b> Remove the reason, and retry. If an external service keeps rejecting
+ *       the idempotency key, or may have forgotten it, look the key up there, and resolve the call.
  *   <li><b>A stored procedure has committed inside a step.</b> Remove that commit. Complete or undo the step's writes,
- *       and settle it. Always complete a remote compensation.
+ *       and resolve it. Always complete a remote compensation.
  *   <li><b>The participant has no guard row for an action that took effect.</b> Copy its rows of
  *       {@code coordkit_saga_guard} to its current database, and retry. Or undo the action manually, and mark the
  *       compensation as done. Never do both.
  *   <li><b>The saga must compensate a remote action that you did manually.</b> Undo it manually, and mark the
  *       compensation as done.
- *   <li><b>A call succeeded after you had settled it.</b> Undo its effect; if you had marked the call as done, only if
+ *   <li><b>A call succeeded after you had resolved it.</b> Undo its effect; if you had marked the call as done, only if
  *       the effect now exists twice. Then dismiss the late call. Coordkit notices such a call only if its response
  *       arrives.
  *   <li><b>A signal has timed out after the pivot, or is unreadable.</b> Send it again. A retry waits with a new

@@ -3,12 +3,12 @@ package io.coordkit.saga;
 import java.sql.Connection;
 
 /**
- * Gives the code of a step the saga's id and the results of earlier steps. Use it only on the step's thread, and not
+ * Gives the code of a step the saga's ID and the results of earlier steps. Use it only on the step's thread, and not
  * after the step has returned.
  */
 public interface SagaContext {
 
-    /** The id with which the saga was started. */
+    /** The ID with which the saga was started. */
     String sagaId();
 
     /**
@@ -28,15 +28,15 @@ public interface SagaContext {
         Connection connection();
     }
 
-    /** The context of a call to an outside service. Its values are the same at each repeat, in every process. */
+    /** The context of a call to an external service. Its values are the same at each retry, in every process. */
     interface Outside extends SagaContext {
 
         /**
          * The idempotency key of this call: a UUID of 36 characters in lower case. Send it to the service, so that the
-         * service recognises a repeated call.
+         * service recognises a duplicate call.
          *
-         * <p>Each action and each compensation of each saga has its own key, even if a saga's id is used again later.
-         * The key changes in one case: an operator has settled the call as having no effect, and the saga then calls
+         * <p>Each action and each compensation of each saga has its own key, even if a saga's ID is used again later.
+         * The key changes in one case: an operator has resolved the call as having no effect, and the saga then calls
          * again.
          */
         String key();

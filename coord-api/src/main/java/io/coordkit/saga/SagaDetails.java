@@ -44,12 +44,12 @@ public interface SagaDetails extends SagaStatus {
     /**
      * Whether an operator can simply call {@link SagaAdmin#retry}. False if a retry cannot help, or could do the work
      * twice. For example, a payment provider may have forgotten the idempotency key of a charge. The operator must then
-     * find out whether the call took effect, and settle it.
+     * find out whether the call took effect, and resolve it.
      */
     boolean isRetrySafe();
 
     /**
-     * The call at which the saga has stopped; empty unless the saga needs attention. An operator can settle this call,
+     * The call at which the saga has stopped; empty unless the saga needs attention. An operator can resolve this call,
      * which means to tell Coordkit whether it took effect.
      */
     default Optional<Call> stoppedCall() {
@@ -79,7 +79,7 @@ public interface SagaDetails extends SagaStatus {
     /** The process that is running the saga now; empty if there is none. */
     String owner();
 
-    /** The id of the trace in which the saga was started; empty if there was none. */
+    /** The ID of the trace in which the saga was started; empty if there was none. */
     String traceId();
 
     /** The last 20 changes by operators, oldest first. */
@@ -87,20 +87,20 @@ public interface SagaDetails extends SagaStatus {
 
     /**
      * A call that an operator must check. Usually this is the action or the compensation of the current step. It can
-     * also be a late call: one that succeeded after an operator had already settled it. {@link SagaDetails#lastError}
+     * also be a late call: one that succeeded after an operator had already resolved it. {@link SagaDetails#lastError}
      * then says which call that was.
      */
     interface Call {
         /**
          * Whether this call is the compensation of the current step. It can be false even if the saga has aborted. For
-         * example, a charge got no answer before the abort. The operator must then settle the charge itself, so that
+         * example, a charge got no answer before the abort. The operator must then resolve the charge itself, so that
          * the saga knows whether to refund it.
          */
         boolean isCompensation();
 
         /**
-         * The idempotency key, by which an operator can look the call up at the outside service. Empty if the current
-         * step calls no outside service, or if this call succeeded after it had been settled.
+         * The idempotency key, by which an operator can look the call up at the external service. Empty if the current
+         * step calls no external service, or if this call succeeded after it had been resolved.
          */
         String key();
 
@@ -109,8 +109,8 @@ public interface SagaDetails extends SagaStatus {
          * restricted:
          *
          * <ul>
-         *   <li>A call has succeeded after an operator had settled it. Undo any unwanted effect by hand. Only false is
-         *       accepted.
+         *   <li>A call has succeeded after an operator had resolved it. Undo any unwanted effect manually. Only false
+         *       is accepted.
          *   <li>A call goes to a remote participant. Usually only true is accepted, because only the participant can
          *       ensure that a call never takes effect. False is also accepted if the participant has reported that its
          *       action may be partly done.
@@ -172,7 +172,7 @@ public interface SagaDetails extends SagaStatus {
         /**
          * What the operator did: {@code retry}, {@code stop}, {@code took-effect}, {@code no-effect}, {@code signal},
          * {@code cancel} or {@code abandon}. Coordkit itself records {@code late-success} if a call succeeds after an
-         * operator has settled it.
+         * operator has resolved it.
          */
         String action();
 

@@ -46,7 +46,7 @@ public final class SagaQuery {
 
     /**
      * Selects the sagas that wait for an operator. This can include a finished saga, if one of its calls succeeded
-     * after an operator had settled that call.
+     * after an operator had resolved that call.
      */
     public static SagaQuery needingAttention() {
         return new SagaQuery(all().states, true, null, Duration.ZERO, "", DEFAULT_LIMIT);

@@ -5,7 +5,7 @@ import java.time.Duration;
 import java.util.Map;
 import java.util.TreeMap;
 
-/** Shortens JDBC URLs for messages, and adds time limits to JDBC URLs. */
+/** Shortens JDBC URLs for messages, and adds timeouts to JDBC URLs. */
 public final class JdbcUrl {
     private JdbcUrl() {}
 
@@ -18,7 +18,7 @@ public final class JdbcUrl {
     }
 
     /**
-     * Adds time limits to a URL. Without them, the drivers of servers wait for a server that does not answer until the
+     * Adds timeouts to a URL. Without them, the drivers of servers wait for a server that does not answer until the
      * network reports an error. Limits that are already in the URL stay. URLs of embedded databases are returned
      * unchanged.
      *
@@ -34,7 +34,7 @@ public final class JdbcUrl {
     }
 
     /**
-     * Returns the names and values of the JDBC driver's settings for these time limits. They can be used in a URL or as
+     * Returns the names and values of the JDBC driver's settings for these timeouts. They can be used in a URL or as
      * connection properties. Settings that the given URL already contains are left out.
      */
     public static Map<String, String> limits(String jdbcUrl, Duration connect, Duration answer) {

@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.util.stream.Stream;
 
 /**
- * The kinds of databases that the first release supported.
+ * The kinds of databases that release 1 supported.
  *
  * @deprecated Use {@link DatabaseKind}, which also knows PostgreSQL. This type stays as it is, so that programs which
  *     handle each of its constants still compile.

@@ -48,12 +48,12 @@ public final class SqlErrors {
                                 .anyMatch(dialect -> dialect.hasRolledBack(each, new Statements(connection, dialect))));
     }
 
-    /** Whether the database refused a row because its unique key exists already. */
+    /** Whether the database rejected a row because its unique key exists already. */
     public static boolean isDuplicateKey(@Nullable Throwable failure) {
         return SqlFailureKind.of(failure) == SqlFailureKind.DUPLICATE_KEY;
     }
 
-    /** Whether the database refused the login, or refused the statement because the account lacks the right. */
+    /** Whether the database rejected the login, or rejected the statement because the account lacks the right. */
     public static boolean isRefusal(SQLException failure) {
         return String.valueOf(failure.getSQLState()).startsWith("28")
                 || SqlFailureKind.of(failure) == SqlFailureKind.NO_RIGHT;

@@ -19,7 +19,7 @@ public enum AbortCode {
     /**
      * Other transactions were in the way. Too many calls were waiting, or a participant's rows stayed locked until the
      * deadline. Or a database of a two-phase commit rolled back because of a deadlock or a serialization failure. Run
-     * the work again, with a new global id.
+     * the work again, with a new global ID.
      */
     BUSY("busy"),
     /**

@@ -15,7 +15,7 @@ public interface BranchDetails {
     /** The gid, a slash and the branch's number, such as {@code order-17/1}. */
     String id();
 
-    /** The global id of the transaction. */
+    /** The global ID of the transaction. */
     String gid();
 
     /** The participant's own name. */
@@ -27,7 +27,7 @@ public interface BranchDetails {
     /** One of {@code open}, {@code stopped}, {@code confirmed} and {@code cancelled}. */
     String state();
 
-    /** The call that is being repeated or is stopped; empty if there is none. */
+    /** The call that is being retried or is stopped; empty if there is none. */
     Optional<Operation> call();
 
     /**
@@ -43,20 +43,20 @@ public interface BranchDetails {
     List<String> advice();
 
     /**
-     * The last error of this branch; empty if there is none. It says why the last repeat of the confirm or cancel
-     * failed, or why a result that an operator entered was refused.
+     * The last error of this branch; empty if there is none. It says why the last retry of the confirm or cancel
+     * failed, or why a result that an operator entered was rejected.
      */
     String lastError();
 
     /**
-     * The idempotency keys that may have been sent to the outside service, so that an operator can look the calls up
+     * The idempotency keys that may have been sent to the external service, so that an operator can look the calls up
      * there. Each entry maps the name of a call, such as {@code try}, to its key.
      */
     Map<String, String> keys();
 
     /**
      * The last 20 events of this branch, one line for each, oldest first. An event is an action of an operator, or the
-     * late success of a call that an operator had already settled, that is, marked as done by hand.
+     * late success of a call that an operator had already resolved, that is, marked as done manually.
      */
     List<String> history();
 
@@ -70,7 +70,7 @@ public interface BranchDetails {
     boolean canSettle(boolean tookEffect);
 
     /**
-     * Whether an operator can supply a result when settling the call. This is so only for a try whose answer is not
+     * Whether an operator can supply a result when resolving the call. This is so only for a try whose answer is not
      * stored.
      */
     boolean takesResult();

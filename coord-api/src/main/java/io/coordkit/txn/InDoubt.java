@@ -9,8 +9,8 @@ import java.time.Instant;
  * Immutable.
  *
  * @param database the name of the database
- * @param gid the global id of the transaction
- * @param branch the branch's id in that database
+ * @param gid the global ID of the transaction
+ * @param branch the branch's ID in that database
  * @param coordinator the coordinator that began the transaction
  * @param deadline the deadline of the transaction by the log's clock; no commit is decided after it
  * @param age how long ago this process first found the branch

@@ -4,7 +4,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A participant had no capacity for a call. Too many other calls were waiting, or the rows that the call needed stayed
- * locked. The coordinator repeats the call. If the participant is still busy at the transaction's deadline, the
+ * locked. The coordinator retries the call. If the participant is still busy at the transaction's deadline, the
  * transaction is aborted with {@link AbortCode#BUSY}.
  */
 public final class ParticipantBusyException extends TxnException {

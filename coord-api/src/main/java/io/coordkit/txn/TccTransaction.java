@@ -6,12 +6,12 @@ package io.coordkit.txn;
  *
  * <p>Thread-safe: calls from several threads run one after the other, and each gets its own result. Branches are
  * numbered in the order of these calls, and participants store their results under these numbers. So if you run a
- * transaction again with the same global id (gid), make the calls in the same order. Otherwise that run cannot get the
+ * transaction again with the same global ID (gid), make the calls in the same order. Otherwise that run cannot get the
  * stored results.
  */
 public interface TccTransaction {
 
-    /** The transaction's global id. */
+    /** The transaction's global ID. */
     String gid();
 
     /**
@@ -19,7 +19,7 @@ public interface TccTransaction {
      *
      * @param participant the name under which the participant is registered
      * @param payload passed to the participant's try, confirm and cancel; at most 1 MiB
-     * @return the branch id
+     * @return the branch ID
      * @throws IllegalArgumentException if no participant of that name is registered, or the payload is too large
      * @deprecated Use {@link #enlist(ParticipantType, Object)}, whose request the compiler checks.
      */
@@ -30,7 +30,7 @@ public interface TccTransaction {
      * Adds a branch, which is the part of the work that one participant does. The try runs after the body, in parallel
      * with those of the other enlisted branches. Its result reaches only the participant's own confirm and cancel.
      *
-     * @return the branch id. Branch ids are numbers from 1, in the order of enlisting
+     * @return the branch ID. Branch IDs are numbers from 1, in the order of enlisting
      * @throws IllegalArgumentException if no participant of that name is registered, or the request is too large
      */
     default <Q> String enlist(ParticipantType<Q, ?> participant, Q request) {

@@ -27,7 +27,7 @@ final class TextCodec implements Codec<String>, StrictReader {
         return "plain text in UTF-8";
     }
 
-    /** Editors and {@code echo} add characters that nobody sees. With them, an id would find nothing. */
+    /** Editors and {@code echo} add characters that nobody sees. With them, an ID would find nothing. */
     @Override
     public void requireStrict(byte[] bytes) throws IOException {
         String text = StrictReader.text(bytes);

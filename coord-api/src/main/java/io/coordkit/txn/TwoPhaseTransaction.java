@@ -8,15 +8,15 @@ import java.sql.Connection;
  */
 public interface TwoPhaseTransaction {
 
-    /** The transaction's global id. */
+    /** The transaction's global ID. */
     String gid();
 
     /**
      * Returns the connection to a database in this transaction. Every call for the same database returns the same
      * connection.
      *
-     * <p>The coordinator ends the transaction. So the connection refuses {@code commit}, {@code rollback} and
-     * {@code unwrap} with an {@code SQLException}. It also refuses statements that commit by themselves, such as DDL on
+     * <p>The coordinator ends the transaction. So the connection rejects {@code commit}, {@code rollback} and
+     * {@code unwrap} with an {@code SQLException}. It also rejects statements that commit by themselves, such as DDL on
      * MySQL. Its {@code close} does nothing. After the body has returned, the connection and everything made from it
      * fail with an {@code SQLException}.
      *
@@ -31,7 +31,7 @@ public interface TwoPhaseTransaction {
      * that database then ends as soon as it has voted. It keeps no locks until the decision, forces nothing to disk,
      * and takes no part in the second phase.
      *
-     * <p>PostgreSQL, MySQL and MariaDB refuse writes and {@code SELECT ... FOR UPDATE} in such a branch with an
+     * <p>PostgreSQL, MySQL and MariaDB reject writes and {@code SELECT ... FOR UPDATE} in such a branch with an
      * {@code SQLException}. H2 allows them, and then prepares and commits the branch like any other branch.
      *
      * @param resource the name under which the database is registered
@@ -53,7 +53,7 @@ public interface TwoPhaseTransaction {
      * Adds a branch on a remote participant. The participant does its work when the coordinator tells it to prepare.
      *
      * @param request passed to the participant's prepare, commit and rollback; at most 1 MiB when written
-     * @return the branch id
+     * @return the branch ID
      * @throws IllegalArgumentException if no participant of that name is registered, or the request is too large
      */
     default <Q> String enlist(ParticipantType<Q, Void> participant, Q request) {

@@ -45,7 +45,7 @@ public interface TxnAdmin {
     boolean retry(String gid);
 
     /**
-     * Ends a transaction by hand.
+     * Ends a transaction manually.
      *
      * <p>If the transaction is not decided and {@code commit} is false, it is aborted. If it is already decided in the
      * requested way, it is marked as finished, although not every branch has acknowledged the decision.
@@ -53,10 +53,10 @@ public interface TxnAdmin {
      * the decision.
      *
      * <p>A participant with an open branch asks for the outcome, and then confirms or cancels. If you also did that work
-     * by hand, it would be done twice. So this method first stops the open branches of the TCC participants in this
-     * process. They need attention until you settle or retry them with {@link BranchAdmin}. It cannot stop participants
-     * in other processes, so stop their branches yourself before any work by hand. The branches of an undecided
-     * transaction are unknown and cancel themselves, so undo nothing by hand for those.
+     * manually, it would be done twice. So this method first stops the open branches of the TCC participants in this
+     * process. They need attention until you resolve or retry them with {@link BranchAdmin}. It cannot stop
+     * participants in other processes, so stop their branches yourself before any manual work. The branches of an
+     * undecided transaction are unknown and cancel themselves, so undo nothing manually for those.
      *
      * @param commit the outcome that the operator expects: true for a commit, false for an abort
      * @param reason who does this and why, 1 to 300 characters; the log keeps it

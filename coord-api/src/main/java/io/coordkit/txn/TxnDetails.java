@@ -6,7 +6,7 @@ import java.util.List;
  * The details of one decided transaction, for operators. Immutable.
  *
  * @param epoch 1 when the transaction is decided, and one more each time a coordinator takes the transaction over
- * @param coordinator the coordinator that carries out the decision, by its id in the log
+ * @param coordinator the coordinator that carries out the decision, by its ID in the log
  */
 public record TxnDetails(TxnStatus status, long epoch, String coordinator, List<Branch> branches) {
     public TxnDetails {

@@ -47,7 +47,7 @@ public final class Conformance implements BeforeAllCallback, AfterAllCallback, T
 
     /**
      * Records that the backend does not promise these rules. For such a rule, the test has checked only that the
-     * backend refuses the feature or works without it.
+     * backend rejects the feature or works without it.
      *
      * @param test the class that runs the contract
      * @param guarantee the guarantee that the backend lacks

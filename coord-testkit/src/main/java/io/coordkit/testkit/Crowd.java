@@ -84,7 +84,7 @@ public final class Crowd {
     }
 
     /**
-     * Runs the tasks on at most {@code atOnce} threads, and returns their results in any order. The time limit applies
+     * Runs the tasks on at most {@code atOnce} threads, and returns their results in any order. The timeout applies
      * to all tasks together. After a failure, no further task starts.
      */
     public static <T> List<T> share(List<? extends Callable<T>> tasks, int atOnce, Duration limit) throws Exception {

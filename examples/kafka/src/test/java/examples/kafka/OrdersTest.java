@@ -67,7 +67,7 @@ class OrdersTest {
     @AutoClose
     static KafkaBroker broker;
 
-    /** Writes records without Coordkit's id. */
+    /** Writes records without Coordkit's ID. */
     @AutoClose
     static KafkaProducer<String, byte[]> producer;
 

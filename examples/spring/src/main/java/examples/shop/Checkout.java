@@ -14,7 +14,7 @@ import org.springframework.web.bind.annotation.ResponseStatus;
 import org.springframework.web.bind.annotation.RestController;
 import org.springframework.web.server.ResponseStatusException;
 
-/** Takes orders. The customer chooses the key of an order, so a repeated request buys nothing twice. */
+/** Takes orders. The customer chooses the key of an order, so a duplicate request buys nothing twice. */
 @RestController
 class Checkout {
     private final Products products;

@@ -7,7 +7,7 @@ import io.coordkit.spring.OnConfirm;
 import io.coordkit.spring.OnTry;
 import io.coordkit.spring.Participant;
 
-/** The shop's own part of an order. Each step runs in a transaction, and takes effect once. */
+/** The shop's own part of an order. Each step runs in a transaction, and is idempotent. */
 @Participant(name = "orders")
 class OrderSteps {
     record Order(Line line, long price) {}

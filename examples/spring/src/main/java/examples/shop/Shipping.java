@@ -37,7 +37,7 @@ class Shipping {
                 .pivot(ship);
     }
 
-    /** Gets the messages for its name. The inbox hides a repeated one. */
+    /** Gets the messages for its name. The inbox hides duplicates. */
     @Bean
     Destination mail(Inbox inbox, Purchases purchases) {
         return message -> {

@@ -6,7 +6,7 @@ import io.coordkit.spring.OnTry;
 import io.coordkit.spring.Participant;
 import io.coordkit.txn.RefusedException;
 
-/** The warehouse's part of an order. Each step runs in a transaction, and takes effect once. */
+/** The warehouse's part of an order. Each step runs in a transaction, and is idempotent. */
 @Participant(name = "stock")
 class StockSteps {
     record Line(String sku, int quantity) {}

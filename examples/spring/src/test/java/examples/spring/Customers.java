@@ -18,7 +18,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicInteger;
 
-/** Sends 16 orders at a time. Half of the customers repeat an order without an answer, and the others give it up. */
+/** Sends 16 orders at a time. Half of the customers retry an order without an answer, and the others give it up. */
 final class Customers implements AutoCloseable {
     private static final int AT_A_TIME = 16;
     private static final Duration MAX_WAIT = Duration.ofMinutes(3);

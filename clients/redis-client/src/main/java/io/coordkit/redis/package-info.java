@@ -1,4 +1,4 @@
-/** The connection to Redis that locks, fences and id stores share. */
+/** The connection to Redis that locks, fences and ID stores share. */
 @NullMarked
 package io.coordkit.redis;
 

@@ -82,7 +82,7 @@ class CountersTest {
         }
     }
 
-    /** The ids of the old version alone, of both versions together, and of the new one alone. */
+    /** The IDs of the old version alone, of both versions together, and of the new one alone. */
     private List<Long> idsOfADeploy(Counter counter, int gap, int together) {
         LongSupplier old = open(counter);
         List<Long> ids = new ArrayList<>();

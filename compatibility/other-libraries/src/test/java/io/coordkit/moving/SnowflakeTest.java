@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** The worst case: the old generator has the worker number that Coordkit has leased. */
+/** The worst case: the old generator has the worker ID that Coordkit has leased. */
 @Tag("compatibility")
 class SnowflakeTest {
     private static final Instant OLD_EPOCH = Instant.parse("2010-11-04T01:42:54.657Z");

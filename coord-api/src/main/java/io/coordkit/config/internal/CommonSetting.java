@@ -1,6 +1,6 @@
 package io.coordkit.config.internal;
 
-/** The settings that apply to all parts, and the type of ids. */
+/** The settings that apply to all components, and the type of IDs. */
 public final class CommonSetting {
     public static final SettingTable TABLE = new SettingTable("coordkit.");
 

@@ -2,7 +2,7 @@ package io.coordkit.config.internal;
 
 import java.time.Duration;
 
-/** The settings of segment ids. Those from {@link #STEP} on belong to the store, so a floor store has them too. */
+/** The settings of segment IDs. Those from {@link #STEP} on belong to the store, so a floor store has them too. */
 public final class SegmentSetting {
     static final SettingTable TABLE = new SettingTable("coordkit.ids.<tag>.");
 

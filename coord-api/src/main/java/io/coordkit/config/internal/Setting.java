@@ -13,7 +13,7 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One setting of a {@link SettingTable}. If a method that takes {@link Settings} refuses a value, it throws a {@link
+ * One setting of a {@link SettingTable}. If a method that takes {@link Settings} rejects a value, it throws a {@link
  * ConfigurationException} with the full key. Immutable.
  *
  * @param name the last part of the key
@@ -36,7 +36,7 @@ public record Setting<T extends Comparable<T>>(
         return reader.apply(settings, name).map(value -> inRange(settings, value));
     }
 
-    /** As {@link #get(Settings)}, with a function that may refuse the value by an {@link IllegalArgumentException}. */
+    /** As {@link #get(Settings)}, with a function that may reject the value by an {@link IllegalArgumentException}. */
     public <R> R convert(Settings settings, Function<T, R> convert) {
         try {
             return convert.apply(get(settings));
@@ -53,7 +53,7 @@ public record Setting<T extends Comparable<T>>(
         return find(settings).orElseGet(() -> inRange(settings, byDefault()));
     }
 
-    /** Opens what the value names. A refusal that names no setting of this part gets the key of this one. */
+    /** Opens what the value names. A refusal that names no setting of this component gets the key of this one. */
     public <R> R open(Settings settings, Function<T, R> opener) {
         return naming(settings, name, () -> opener.apply(get(settings)));
     }

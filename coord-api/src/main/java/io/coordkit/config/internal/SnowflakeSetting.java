@@ -2,7 +2,7 @@ package io.coordkit.config.internal;
 
 import java.time.Duration;
 
-/** The settings of Snowflake ids. */
+/** The settings of Snowflake IDs. */
 public final class SnowflakeSetting {
     static final SettingTable TABLE = new SettingTable("coordkit.ids.<tag>.");
 

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** The settings of lock stores. Other parts share those for connections. */
+/** The settings of lock stores. Other components share those for connections. */
 public final class StoreSetting {
     static final SettingTable TABLE = new SettingTable("coordkit.locks.");
 

@@ -46,7 +46,7 @@ public final class TccSetting {
             .help("How long after a dead coordinator's last lease renewal other coordinators take over its"
                     + " transactions");
     /**
-     * The lower limit is the longest timeout of a transaction. It may run again with the same global id (gid) for that
+     * The lower limit is the longest timeout of a transaction. It may run again with the same global ID (gid) for that
      * long, and must then get its first outcome.
      */
     public static final Setting<Duration> RETENTION = TABLE.duration("retention", "7d", "1h", null)

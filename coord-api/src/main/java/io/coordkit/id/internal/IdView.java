@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * The ids of one tag, as operators see them. Only {@link #workers} and {@link #counters} ask a store, and they change
+ * The IDs of one tag, as operators see them. Only {@link #workers} and {@link #counters} ask a store, and they change
  * nothing there. Thread-safe.
  */
 public interface IdView extends AutoCloseable, HealthSource {
@@ -27,11 +27,11 @@ public interface IdView extends AutoCloseable, HealthSource {
         IdView view();
     }
 
-    /** The bits of Snowflake ids, and the time at which they are used up. */
+    /** The bits of Snowflake IDs, and the time at which they are used up. */
     record Layout(String bits, Instant usedUpAt) {}
 
     /**
-     * The ids that a running generator has fetched but not issued.
+     * The IDs that a running generator has fetched but not issued.
      *
      * @param runway how long they last at the recent rate; empty if no rate is known
      */
@@ -46,7 +46,7 @@ public interface IdView extends AutoCloseable, HealthSource {
         return Optional.empty();
     }
 
-    /** The worker number of the running generator. */
+    /** The worker ID of the running generator. */
     default OptionalInt worker() {
         return OptionalInt.empty();
     }
@@ -55,13 +55,13 @@ public interface IdView extends AutoCloseable, HealthSource {
         return Optional.empty();
     }
 
-    /** Why the running generator can issue no id now. */
+    /** Why the running generator can issue no ID now. */
     @Override
     default List<String> problems() {
         return List.of();
     }
 
-    /** Returns the worker numbers that the store knows. Empty if the number comes from no store. */
+    /** Returns the worker IDs that the store knows. Empty if the worker ID comes from no store. */
     default List<WorkerRecords.Entry> workers() {
         return List.of();
     }
@@ -72,9 +72,9 @@ public interface IdView extends AutoCloseable, HealthSource {
     }
 
     /**
-     * Returns the parts of an id by name, in the order in which to show them. Empty if it has none.
+     * Returns the parts of an ID by name, in the order in which to show them. Empty if it has none.
      *
-     * @throws IllegalArgumentException if this generator cannot have issued the id
+     * @throws IllegalArgumentException if this generator cannot have issued the ID
      */
     default Map<String, Object> decode(long id) {
         return Map.of();

@@ -4,12 +4,12 @@ import io.coordkit.id.RangeAllocator;
 import java.util.List;
 
 /**
- * How far a store has allocated the ids of one tag.
+ * How far a store has allocated the IDs of one tag.
  *
  * @param store where the counter is, such as the name of a table
- * @param next the first id of the next range
- * @param left how many ids the store can still allocate
- * @param step the usual number of ids in a range
+ * @param next the first ID of the next range
+ * @param left how many IDs the store can still allocate
+ * @param step the usual number of IDs in a range
  * @param problem why the store can allocate no range; empty if it can. Only then are the numbers known
  */
 public record RangeCounter(String store, long next, long left, long step, String problem) {

@@ -1,4 +1,4 @@
-/** What operators' tools read about ids. Not for applications: these classes may change in any release. */
+/** What operators' tools read about IDs. Not for applications: these classes may change in any release. */
 @NullMarked
 package io.coordkit.id.internal;
 

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Opens range allocators by the URI of their store. A range allocator reserves ranges of ids in a store.
+ * Opens range allocators by the URI of their store. A range allocator reserves ranges of IDs in a store.
  * {@link java.util.ServiceLoader} finds the providers.
  */
 public interface RangeAllocatorProvider {

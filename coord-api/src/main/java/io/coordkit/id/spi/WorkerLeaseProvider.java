@@ -6,8 +6,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Connects to the store at a URI, so that id generators can lease their worker numbers from it. A worker number is a
- * part of each snowflake id, and distinguishes the generators that run at the same time.
+ * Connects to the store at a URI, so that ID generators can lease their worker IDs from it. A worker ID is a
+ * part of each snowflake ID, and distinguishes the generators that run at the same time.
  * {@link java.util.ServiceLoader} finds the providers.
  */
 public interface WorkerLeaseProvider {
@@ -16,7 +16,7 @@ public interface WorkerLeaseProvider {
     Set<String> schemes();
 
     /**
-     * Connects to the store, and returns a source of worker numbers. Checks first that the store is set up safely.
+     * Connects to the store, and returns a source of worker IDs. Checks first that the store is set up safely.
      *
      * @param uri the URI as text, because JDBC URLs are not valid URIs. Keep it out of logs and exceptions, because it
      *     may include a password

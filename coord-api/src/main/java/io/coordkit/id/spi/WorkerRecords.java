@@ -8,7 +8,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and writes the records of worker numbers in one store. A worker number is a part of each snowflake id, and
+ * Reads and writes the records of worker IDs in one store. A worker ID is a part of each snowflake ID, and
  * distinguishes the generators that run at the same time. To support another store, implement only this interface.
  * {@link io.coordkit.id.WorkerLeases#on} adds the rules for leases, which are the same for all stores.
  *
@@ -23,7 +23,7 @@ public interface WorkerRecords extends AutoCloseable {
     /** Reads all records of a tag and the store's clock. */
     Records readAll(String tag, Duration window);
 
-    /** Reads the record of one number, if it exists, and the store's clock. */
+    /** Reads the record of one worker ID, if it exists, and the store's clock. */
     Records read(String tag, int worker, Duration window);
 
     /**
@@ -31,12 +31,12 @@ public interface WorkerRecords extends AutoCloseable {
      * {@code next} only if there is no record. Writes nothing if the store's clock is earlier than {@code readAt},
      * because this clock has then gone back since the record was read. A repeated call is safe and does nothing.
      *
-     * <p>Some stores can lose records while they run. Then another generator may have used the number since the read,
-     * and its record may be gone again. So when such a store creates a record, it adds the time that has passed since
-     * {@code readAt} to the record's {@code reservedUntil}. The new owner uses only times after the stored one.
+     * <p>Some stores can lose records while they run. Then another generator may have used the worker ID since the
+     * read, and its record may be gone again. So when such a store creates a record, it adds the time that has passed
+     * since {@code readAt} to the record's {@code reservedUntil}. The new owner uses only times after the stored one.
      *
-     * @param window how long a number stays taken after its owner has died; needed by stores that track owners by their
-     *     own sessions
+     * @param window how long a worker ID stays taken after its owner has died; needed by stores that track owners by
+     *     their own sessions
      * @return whether the record was written
      */
     boolean replace(
@@ -61,18 +61,18 @@ public interface WorkerRecords extends AutoCloseable {
             entries = List.copyOf(entries);
         }
 
-        /** The entry of one worker number, if it exists. */
+        /** The entry of one worker ID, if it exists. */
         public Optional<Entry> entry(int worker) {
             return entries.stream().filter(entry -> entry.worker() == worker).findFirst();
         }
     }
 
     /**
-     * The record of one worker number, and what the store knows about its owner.
+     * The record of one worker ID, and what the store knows about its owner.
      *
      * @param record the record as stored
      * @param taken true if the store regards the owner as alive
-     * @param usedUntil the latest timestamp that issued ids with this worker number may contain. It is later than
+     * @param usedUntil the latest timestamp that issued IDs with this worker ID may contain. It is later than
      *     {@code reservedUntil} in the record if the store may have lost a newer record
      */
     record Entry(int worker, WorkerRecord record, boolean taken, Instant usedUntil) {}

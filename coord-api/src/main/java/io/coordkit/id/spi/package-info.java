@@ -1,4 +1,4 @@
-/** The interfaces that a store of ids implements. */
+/** The interfaces that a store of IDs implements. */
 @NullMarked
 package io.coordkit.id.spi;
 

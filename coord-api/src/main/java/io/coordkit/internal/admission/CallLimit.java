@@ -5,7 +5,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The time limit of an endpoint. Coordinators, sagas and outboxes announce how long they wait for a call, so that an
+ * The timeout of an endpoint. Coordinators, sagas and outboxes announce how long they wait for a call, so that an
  * endpoint's default does not end it earlier. The thread carries that time, also through the application's wrappers of
  * the endpoint. Immutable.
  *

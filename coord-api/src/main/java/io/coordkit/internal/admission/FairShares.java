@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Shares a limited number of permits, such as those for threads, between kinds of work. A kind is any object with
- * {@code equals}: a step, an operation, or the repeats of one. Participants, coordinators, sagas and deliveries all use
+ * {@code equals}: a step, an operation, or the retries of one. Participants, coordinators, sagas and deliveries all use
  * this class. Thread-safe. Callbacks run outside its lock.
  *
  * <h2>Shares</h2>
@@ -36,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * Jacobson, "Controlling Queue Delay", ACM Queue 10(5), 2012.
  *
  * <p>These early refusals do not prolong the overload. A fixed number of callers keeps a queue equally long, however many
- * requests are refused. If their usual wait is above the fifth, the overload would never end.
+ * requests are rejected. If their usual wait is above the fifth, the overload would never end.
  */
 public final class FairShares {
     public static final Duration STALL = Duration.ofMillis(1_250);

@@ -35,7 +35,7 @@ public final class Assembly {
     private final AtomicBoolean isClosing = new AtomicBoolean();
     private volatile Runnable releaseReserved = () -> {};
 
-    /** @param given parts that the application has opened, and closes */
+    /** @param given components that the application has opened, and closes */
     public Assembly(ServiceDescription service, Map<PartKey<?>, AutoCloseable> given) {
         this.service = service;
         opener = new PartOpener(new PartSettings(service));
@@ -70,7 +70,7 @@ public final class Assembly {
         }
     }
 
-    /** After the described parts, which have the first choice on a small pool. */
+    /** After the described components, which have the first choice on a small pool. */
     private void reserveConnections() {
         DataSource pool = service.database;
         if (pool != null) {
@@ -101,7 +101,7 @@ public final class Assembly {
         return logs;
     }
 
-    /** Empty if the kit has no such part. */
+    /** Empty if the Coordkit instance has no such component. */
     public <T extends AutoCloseable> Optional<T> part(PartKey<T> key) {
         AutoCloseable part = parts.find(key);
         return Optional.ofNullable(
@@ -110,7 +110,7 @@ public final class Assembly {
                         : key.type().cast(part));
     }
 
-    /** Returns the parts and participants that are open now, and opens no further one. */
+    /** Returns the components and participants that are open now, and opens no further one. */
     public List<Object> openParts() {
         return Stream.<Object>concat(participants.all().stream(), parts.opened().values().stream())
                 .toList();

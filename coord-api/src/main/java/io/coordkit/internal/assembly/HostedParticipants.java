@@ -17,7 +17,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Supplier;
 
-/** The participants in the process of a kit from {@code Coordkit.on}, and the logs that they ask. Thread-safe. */
+/**
+ * The participants in the process of a Coordkit instance from {@code Coordkit.on}, and the logs that they ask.
+ * Thread-safe.
+ */
 final class HostedParticipants {
     private final ServiceDescription declared;
     private final PartOpener opener;
@@ -25,7 +28,10 @@ final class HostedParticipants {
     private final Map<String, AutoCloseable> participants = new ConcurrentHashMap<>();
     private final Deque<Runnable> opened = new ConcurrentLinkedDeque<>();
 
-    /** An answer runs a step, which may use any part. So no participant asks before the kit has started. */
+    /**
+     * An answer runs a step, which may use any component. So no participant asks before the Coordkit instance has
+     * started.
+     */
     private final CompletableFuture<?> started;
 
     HostedParticipants(PartOpener opener, CompletableFuture<?> started) {

@@ -28,8 +28,9 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * What a kit offers to other services, on the server of {@code CoordkitSetup.listen} or on the application's own. The
- * former takes its port early, and lets calls wait until the kit has started. Thread-safe.
+ * What a Coordkit instance offers to other services, on the server of {@code CoordkitSetup.listen} or on the
+ * application's own. The former takes its port early, and lets calls wait until the Coordkit instance has started.
+ * Thread-safe.
  */
 final class KitServer implements WorkGate.Owner {
     private static final Logger log = LoggerFactory.getLogger(Coordkit.class);
@@ -114,7 +115,10 @@ final class KitServer implements WorkGate.Owner {
                 BranchEndpointProvider.class, "listen(...) needs an HttpAccess of txn-http, or an Access of txn-grpc");
     }
 
-    /** So the kit's close waits for a running delivery before it closes the parts that the delivery uses. */
+    /**
+     * So the Coordkit instance's close waits for a running delivery before it closes the components that the delivery
+     * uses.
+     */
     private Destination behindGate(String name, Destination code) {
         ApplicationFramework.onClassPath().requireSynchronous("Destination '" + name + "'", code, Destination.class);
         HookRunner hook = declared.hookOn(Objects.requireNonNull(declared.database));
@@ -147,7 +151,10 @@ final class KitServer implements WorkGate.Owner {
         return gate;
     }
 
-    /** Sends the callers to other instances. A kit that only answers outcome queries does so until its close. */
+    /**
+     * Sends the callers to other instances. A Coordkit instance that only answers outcome queries does so until its
+     * close.
+     */
     void drain() {
         TransportProvider.Server started = server;
         if (started != null && serves) {

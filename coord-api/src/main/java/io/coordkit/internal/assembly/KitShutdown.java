@@ -42,7 +42,7 @@ final class KitShutdown {
         deadline.close("server", server::close);
         parts.close(List.of(PartKey.TWO_PHASE, PartKey.TCC), deadline);
         deadline.close("participants", participants::close);
-        parts.openNoMore(); // until here, a step may have opened any part, also a coordinator
+        parts.openNoMore(); // until here, a step may have opened any component, also a coordinator
         parts.close(List.of(PartKey.TWO_PHASE, PartKey.TCC, PartKey.SAGAS, PartKey.OUTBOX), deadline);
         parts.close(parts.keys(), deadline);
         deadline.close("connections", () -> {

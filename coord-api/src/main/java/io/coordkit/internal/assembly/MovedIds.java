@@ -19,8 +19,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * With {@code Coordkit.on}, one line moves the ids of a tag from the application's database to another store. That store
- * would begin at 1 again. This class rejects such a move from the default table, and warns of one from another
+ * With {@code Coordkit.on}, one line moves the IDs of a tag from the application's database to another store. That
+ * store would begin at 1 again. This class rejects such a move from the default table, and warns of one from another
  * table. Call it after the new store has opened.
  */
 final class MovedIds {

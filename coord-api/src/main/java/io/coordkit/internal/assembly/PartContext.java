@@ -14,8 +14,8 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /**
- * What a part knows beside the texts of its settings. The released interfaces of providers take only {@link Settings}, so
- * the settings carry it.
+ * What a component knows beside the texts of its settings. The released interfaces of providers take only
+ * {@link Settings}, so the settings carry it.
  *
  * <p>This is no record, because the javadoc of JDK 17 crashes on public methods that take an internal record.
  */
@@ -23,12 +23,12 @@ public final class PartContext {
     private final PartSettings whole;
     private final String part;
 
-    /** Why a part is opened. */
+    /** Why a component is opened. */
     public enum Purpose {
         RUN,
         /**
          * For an operator's tool. Opening and reading create nothing, and need no right to write. The checks of the store's
-         * safety are skipped too. So what was opened must never be used to acquire locks, worker numbers or ranges of ids.
+         * safety are skipped too. So what was opened must never be used to acquire locks, worker IDs or ranges of IDs.
          */
         INSPECT,
         /** As {@link #INSPECT}, only to check the settings. Tables may be missing. */
@@ -48,12 +48,12 @@ public final class PartContext {
         return whole.runtime();
     }
 
-    /** Such as {@code locks} or {@code ids.order.floor}; empty if the application opens the part by itself. */
+    /** Such as {@code locks} or {@code ids.order.floor}; empty if the application opens the component by itself. */
     public String part() {
         return part;
     }
 
-    /** For a part that the application opens by itself. */
+    /** For a component that the application opens by itself. */
     public static PartContext alone() {
         return new PartSettings(new ServiceBuilder(null).build()).context();
     }
@@ -79,17 +79,22 @@ public final class PartContext {
         return whole.serviceName();
     }
 
-    /** An object that is the same for all parts of one kit or Spring application. They are all opened for one tenant. */
+    /**
+     * An object that is the same for all components of one Coordkit instance or Spring application. They are all opened
+     * for one tenant.
+     */
     public Object kit() {
         return runtime().stores;
     }
 
-    /** Returns the only object of a type for all parts of one kit or Spring application. */
+    /** Returns the only object of a type for all components of one Coordkit instance or Spring application. */
     public <T> T shared(Class<T> type, Supplier<T> create) {
         return runtime().stores.shared(type, create);
     }
 
-    /** Returns true only once for all parts of a kit, so that they do not all log the same advice. */
+    /**
+     * Returns true only once for all components of a Coordkit instance, so that they do not all log the same advice.
+     */
     public boolean isFirstToReport(String advice) {
         return runtime().reported.add(advice);
     }
@@ -100,8 +105,8 @@ public final class PartContext {
     }
 
     /**
-     * Returns the schemas in which a part looks for its tables. On the kit's database, the first connection decides for all
-     * parts. A later one may still have the schema of its last tenant, as in Quarkus.
+     * Returns the schemas in which a component looks for its tables. On the Coordkit instance's database, the first
+     * connection decides for all components. A later one may still have the schema of its last tenant, as in Quarkus.
      *
      * @param sql a connection of the source
      */
@@ -118,18 +123,18 @@ public final class PartContext {
         return Objects.requireNonNullElseGet(service().framework, ApplicationFramework::onClassPath);
     }
 
-    /** Gives a part without a name this one. */
+    /** Gives a component without a name this one. */
     public PartContext orNamed(String name) {
         return part.isEmpty() ? new PartContext(whole, name) : this;
     }
 
-    /** Returns the context of a store inside this part, such as {@code databases.stock} of {@code two-phase}. */
+    /** Returns the context of a store inside this component, such as {@code databases.stock} of {@code two-phase}. */
     public PartContext below(String inner) {
         return new PartContext(whole, part + "." + inner);
     }
 
     /**
-     * Reports a store that the part has opened. A SQL database reports itself, when it has found its tables.
+     * Reports a store that the component has opened. A SQL database reports itself, when it has found its tables.
      *
      * @param keyStart see {@link KeyPrefix#of}
      */
@@ -139,7 +144,7 @@ public final class PartContext {
         }
     }
 
-    /** Reports that this part uses the stores that another part has opened. */
+    /** Reports that this component uses the stores that another component has opened. */
     public void usesStoresOf(PartContext opener) {
         runtime().stores.all().stream()
                 .filter(use -> use.part().equals(opener.part))

@@ -8,10 +8,10 @@ import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TwoPhase;
 
 /**
- * Names one part of a service.
+ * Names one component of a service.
  *
  * @param kind the word after {@code coordkit.} in the keys of its settings
- * @param tag empty, except for ids
+ * @param tag empty, except for IDs
  */
 public record PartKey<T extends AutoCloseable>(String kind, String tag, Class<T> type, PartLifecycle<T> lifecycle) {
     public static final PartKey<LockClient> LOCKS = new PartKey<>("locks", "", LockClient.class, PartLifecycle.none());

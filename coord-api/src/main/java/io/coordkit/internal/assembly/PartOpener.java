@@ -39,11 +39,13 @@ import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Opens single parts from the description of a service, for every way in. Thread-safe. */
+/** Opens single components from the description of a service, for every way in. Thread-safe. */
 public record PartOpener(PartSettings settings) {
     private static final Logger log = LoggerFactory.getLogger(PartOpener.class);
 
-    /** A part that has passed the first step of its {@link PartProvider}. Either start it, or close {@code opened}. */
+    /**
+     * A component that has passed the first step of its {@link PartProvider}. Either start it, or close {@code opened}.
+     */
     record Prepared(Supplier<? extends AutoCloseable> starter, Deque<Runnable> opened) {
         AutoCloseable start() {
             return PartProvider.orClose(opened, starter);
@@ -63,8 +65,8 @@ public record PartOpener(PartSettings settings) {
     }
 
     /**
-     * Returns the parts for which something is declared or set, in the order of their start. The coordinators come last,
-     * because each one replaces a running coordinator of the same name.
+     * Returns the components for which something is declared or set, in the order of their start. The coordinators come
+     * last, because each one replaces a running coordinator of the same name.
      */
     List<PartKey<?>> described() {
         ServiceDescription service = settings.service();
@@ -108,17 +110,17 @@ public record PartOpener(PartSettings settings) {
         return ServiceLoader.load(provider).findFirst().isPresent();
     }
 
-    /** Opens a part, and waits until it can be used. The caller closes it. */
+    /** Opens a component, and waits until it can be used. The caller closes it. */
     public <T extends AutoCloseable> T open(PartKey<T> key) {
         return awaitReady(key, begin(key));
     }
 
-    /** Opens a part that may not be usable yet. Pass it to {@link #awaitReady}, or close it. */
+    /** Opens a component that may not be usable yet. Pass it to {@link #awaitReady}, or close it. */
     public AutoCloseable begin(PartKey<?> key) {
         return prepare(key).start();
     }
 
-    /** Waits until a part can be used. If that fails, closes it. */
+    /** Waits until a component can be used. If that fails, closes it. */
     public static <T extends AutoCloseable> T awaitReady(PartKey<T> key, AutoCloseable part) {
         try {
             if (part instanceof IdGenerator ids) {

@@ -8,15 +8,18 @@ import java.util.Deque;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Supplier;
 
-/** Opens a part in two steps, so that a mistake in another part is found before this one disturbs a running process. */
+/**
+ * Opens a component in two steps, so that a mistake in another component is found before this one disturbs a running
+ * process.
+ */
 @FunctionalInterface
 public interface PartProvider<T extends AutoCloseable> {
     /**
      * Reads all settings, and opens clients. Takes no lease and no name, and runs none of the application's code. For a
      * {@linkplain PartContext#isCheck check}, it writes nothing, and the result is never called.
      *
-     * @param opened gets a task for each opened object, which closes it. The started part runs them when it closes
-     * @return starts the part
+     * @param opened gets a task for each opened object, which closes it. The started component runs them when it closes
+     * @return starts the component
      */
     Supplier<? extends T> prepare(Settings settings, CoordObserver observer, Deque<Runnable> opened);
 

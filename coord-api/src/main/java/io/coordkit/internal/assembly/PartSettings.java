@@ -23,7 +23,7 @@ import java.util.stream.Collectors;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Gives each part of a service its settings, with the defaults that follow from the rest of the description. */
+/** Gives each component of a service its settings, with the defaults that follow from the rest of the description. */
 public record PartSettings(ServiceDescription service, KitRuntime runtime, PartContext.Purpose purpose) {
     static final String DATABASE = "app:database";
 
@@ -47,7 +47,10 @@ public record PartSettings(ServiceDescription service, KitRuntime runtime, PartC
         return new PartContext(this, "");
     }
 
-    /** Refuses the keys that belong to no part, and wrong values for all parts. Each part checks its own keys. */
+    /**
+     * Rejects the keys that belong to no component, and wrong values for all components. Each component checks its own
+     * keys.
+     */
     public void refuseUnknownParts() {
         Settings all = all();
         Set<String> names = new HashSet<>(PARTS);
@@ -134,7 +137,7 @@ public record PartSettings(ServiceDescription service, KitRuntime runtime, PartC
         Optional<String> set = all().text(part + ".home");
         Optional<String> name = serviceName();
         if (part.equals("two-phase")) {
-            // Participants in the settings know the log as "default", and would refuse another name.
+            // Participants in the settings know the log as "default", and would reject another name.
             return set.or(() -> name.filter(any -> !isSet("two-phase.participants")))
                     .orElse(NamedLogs.UNNAMED);
         }
@@ -194,14 +197,14 @@ public record PartSettings(ServiceDescription service, KitRuntime runtime, PartC
         return new Settings(ServiceDescription.PREFIX, values).withClients(service.clients);
     }
 
-    /** A key with a blank value counts as set. The part then refuses it, so a missing variable moves nothing. */
+    /** A key with a blank value counts as set. The component then rejects it, so a missing variable moves nothing. */
     private void addDefault(Map<String, String> defaults, String part, List<String> keys, String value) {
         if (!keys.isEmpty() && keys.stream().noneMatch(key -> service.values.containsKey(part + "." + key))) {
             defaults.put(keys.get(0), value);
         }
     }
 
-    /** Returns the key that names a part's durable store, followed by its alternatives. */
+    /** Returns the key that names a component's durable store, followed by its alternatives. */
     private static List<String> keysOfStore(String part, Settings own) {
         return switch (part.startsWith(IDS)
                 ? SpellingSuggestion.plain(CommonSetting.ID_TYPE.find(own).orElse(IdView.SEGMENT))
@@ -224,7 +227,7 @@ public record PartSettings(ServiceDescription service, KitRuntime runtime, PartC
                 .orElseGet(() -> store.toLowerCase(Locale.ROOT).startsWith("redis"));
     }
 
-    /** Returns the defaults that all parts get. */
+    /** Returns the defaults that all components get. */
     private static Map<String, String> shared(Settings all) {
         Map<String, String> shared = new HashMap<>();
         CommonSetting.SCHEMA
@@ -267,7 +270,7 @@ public record PartSettings(ServiceDescription service, KitRuntime runtime, PartC
         return new Settings(ServiceDescription.PREFIX, service.values).withClients(service.clients);
     }
 
-    /** Refuses the setting for something that the code declares. The key lacks {@code coordkit.}. */
+    /** Rejects the setting for something that the code declares. The key lacks {@code coordkit.}. */
     public void refuseIfSet(String key) {
         if (service.values.containsKey(key)) {
             throw new ConfigurationException(

@@ -29,18 +29,18 @@ final class PartSlots {
     private final CompletableFuture<?> started;
     private final Map<PartKey<?>, PartOpener.Prepared> prepared = new ConcurrentHashMap<>();
 
-    /** The parts that the kit opens and closes. */
+    /** The components that the Coordkit instance opens and closes. */
     private final Map<PartKey<?>, LazyStoreConnection<AutoCloseable>> slots = new ConcurrentHashMap<>();
 
-    /** The open parts, including those of the application. Reading them takes no lock. */
+    /** The open components, including those of the application. Reading them takes no lock. */
     private final Map<PartKey<?>, AutoCloseable> opened;
 
-    /** The parts whose close has begun. */
+    /** The components whose close has begun. */
     private final Set<PartKey<?>> closing = ConcurrentHashMap.newKeySet();
 
     private volatile boolean opensNothing;
 
-    /** @param given parts that the application has opened, and closes */
+    /** @param given components that the application has opened, and closes */
     PartSlots(PartOpener opener, Map<PartKey<?>, AutoCloseable> given, Threads threads, CompletableFuture<?> started) {
         this.opener = opener;
         this.opened = new ConcurrentHashMap<>(given);
@@ -85,7 +85,7 @@ final class PartSlots {
         Supplier<AutoCloseable> opening = ready == null ? () -> opener.open(key) : ready::start;
         long start = System.nanoTime();
         try {
-            // The first user of a part may be in a transaction, or belong to one tenant.
+            // The first user of a component may be in a transaction, or belong to one tenant.
             AutoCloseable part = opener.settings().service().database == null
                     ? opening.get()
                     : threads.call("coordkit-open", opening);

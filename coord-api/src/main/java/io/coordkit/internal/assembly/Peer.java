@@ -29,13 +29,13 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A participant or a destination that a part calls. The code has declared it, or a setting names it.
+ * A participant or a destination that a component calls. The code has declared it, or a setting names it.
  *
  * @param client an endpoint in this process, or a client of the application. Null if the URL applies
  * @param settings those of the endpoint, such as its secret
  */
 public record Peer(String name, String url, @Nullable Object client, Settings settings) {
-    /** Passes each participant or destination of a part to code that opens its endpoint. */
+    /** Passes each participant or destination of a component to code that opens its endpoint. */
     public static void forEach(Settings part, String kind, Consumer<Peer> open) {
         Settings addresses = part.below(kind);
         Settings endpoints = part.below("endpoints");

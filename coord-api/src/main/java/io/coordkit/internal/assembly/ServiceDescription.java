@@ -140,7 +140,7 @@ public final class ServiceDescription {
         return new ServiceBuilder(null).addSettings(settings, Map.of()).build();
     }
 
-    /** Returns the hook for a part on this data source. */
+    /** Returns the hook for a component on this data source. */
     public HookRunner hookOn(DataSource source) {
         if (hook != null) {
             return hook;

@@ -1,6 +1,6 @@
 /**
- * Opens the parts of a service. Every way in builds a {@code ServiceDescription} with a {@code ServiceBuilder}, and
- * {@code PartOpener} opens parts from it. Not for applications.
+ * Opens the components of a service. Every way in builds a {@code ServiceDescription} with a {@code ServiceBuilder},
+ * and {@code PartOpener} opens components from it. Not for applications.
  */
 @NullMarked
 package io.coordkit.internal.assembly;

@@ -75,8 +75,8 @@ public final class BudgetPermit implements AutoCloseable {
     }
 
     /**
-     * Runs a transaction on the budget's pool. A delivery that has counted as an outside call first waits for a permit.
-     * The application's own threads never wait.
+     * Runs a transaction on the budget's pool. A delivery that has counted as an external call first waits for a
+     * permit. The application's own threads never wait.
      */
     public static <T extends @Nullable Object> T inTransaction(
             ConnectionBudget budget, WorkGate.Work<T, SQLException> transaction) throws SQLException {

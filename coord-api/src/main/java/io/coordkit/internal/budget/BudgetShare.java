@@ -62,7 +62,7 @@ public final class BudgetShare {
     /**
      * Compares the unseen calls with the pool. A quick call holds its connection only for a part of its time.
      *
-     * @param borrowed the connections in use, without the spare ones and those of steps
+     * @param borrowed the connections in use, without the reserved ones and those of steps
      * @param slow how many of the unseen calls have had the time to borrow one
      */
     void sample(int borrowed, long slow) {

@@ -15,16 +15,16 @@ import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Limits how many connections of one pool the steps and deliveries of all parts use together. The application's own
- * calls, outside calls and Coordkit's short statements take no permit. Thread-safe.
+ * Limits how many connections of one pool the steps and deliveries of all components use together. The application's
+ * own calls, external calls and Coordkit's short statements take no permit. Thread-safe.
  *
  * <p>A call asks for its permit once it has a thread. So few calls wait here, and the long queues stay with
  * {@link FairShares}. A free permit goes to the kind that uses the fewest, within the
  * {@link BudgetLimits}.
  *
- * <p>Two calls may pass these limits, and then prefer the spare connection. One is a {@link Nesting nested} call, if no
- * other of its depth runs: the calls that have the permits may all be waiting for it. The other is one step of a further
- * kind, while all running steps are stalled, or while the call with the only permit waits for a saga.
+ * <p>Two calls may pass these limits, and then prefer the reserved connection. One is a {@link Nesting nested} call, if
+ * no other of its depth runs: the calls that have the permits may all be waiting for it. The other is one step of a
+ * further kind, while all running steps are stalled, or while the call with the only permit waits for a saga.
  */
 public final class ConnectionBudget {
     /** Grants every permit at once: for a pool of unknown size, and for a number of threads that the user has set. */
@@ -56,7 +56,7 @@ public final class ConnectionBudget {
         return pool != null;
     }
 
-    /** The limits at this moment. They shrink when a further part keeps a spare connection. */
+    /** The limits at this moment. They shrink when a further component keeps a reserved connection. */
     public BudgetLimits limits() {
         return pool == null ? BudgetLimits.NONE : BudgetLimits.of(pool);
     }
@@ -186,7 +186,7 @@ public final class ConnectionBudget {
                 || (used == 1 && running.stream().anyMatch(each -> each.awaitsSaga));
     }
 
-    /** Without a spare connection, the step would take the one that a nested call of the stalled steps may need. */
+    /** Without a reserved connection, the step would take the one that a nested call of the stalled steps may need. */
     private boolean mayPassStalled(BudgetPermit permit) {
         long now = System.nanoTime();
         return !permit.share.isOpaque
@@ -220,7 +220,7 @@ public final class ConnectionBudget {
             return;
         }
         lastSample = now;
-        // One of the steps may be on the spare connection.
+        // One of the steps may be on the reserved connection.
         int ofSteps = (int)
                 Math.max(0, running.stream().filter(each -> each.isConnected).count() - 1);
         int borrowed = Math.max(0, load.inUse() - load.kept() - ofSteps);
@@ -240,8 +240,8 @@ public final class ConnectionBudget {
     }
 
     /**
-     * Notes that a delivery borrows a connection. It waits if others have got its permit during an outside call. Returns
-     * false after an interrupt.
+     * Notes that a delivery borrows a connection. It waits if others have got its permit during an external call.
+     * Returns false after an interrupt.
      */
     boolean beginHolding(BudgetPermit permit) {
         if (pool == null) {

@@ -5,13 +5,13 @@ public interface PoolLoad {
     /** The greatest number of connections; 0 if that is unknown or unlimited. */
     int size();
 
-    /** The number of spare connections that Coordkit keeps. */
+    /** The number of reserved connections that Coordkit keeps. */
     int kept();
 
     /** Whether one of them is for the application's code. */
     boolean hasSpareForSteps();
 
-    /** The number of borrowed connections, with the spare ones; 0 if that is unknown. */
+    /** The number of borrowed connections, with the reserved ones; 0 if that is unknown. */
     int inUse();
 
     /** Whether the pool is known to have a free connection. Then no borrower waits unseen. */

@@ -1,4 +1,4 @@
-/** Internal: how all parts on a connection pool share it. Applications should not use these classes. */
+/** Internal: how all components on a connection pool share it. Applications should not use these classes. */
 @NullMarked
 package io.coordkit.internal.budget;
 

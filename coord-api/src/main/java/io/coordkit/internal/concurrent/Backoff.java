@@ -6,7 +6,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.DoubleSupplier;
 
 /**
- * Computes how long to wait before a failed attempt is repeated. The longest possible wait grows with each failure, up
+ * Computes how long to wait before a failed attempt is retried. The longest possible wait grows with each failure, up
  * to a limit. A part of each wait is random, so that clients that failed together do not retry together. Source: Marc
  * Brooker, "Exponential Backoff And Jitter", AWS Architecture Blog, 2015. Immutable.
  *

@@ -9,7 +9,7 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Ends calls to a store that have no answer within a time limit. All calls have the same limit, so the oldest one ends
+ * Ends calls to a store that have no answer within a timeout. All calls have the same limit, so the oldest one ends
  * first, and one timer is enough. A timer for each call would wake the timer's thread at each call. Thread-safe.
  */
 public final class CallTimeouts {
@@ -20,7 +20,7 @@ public final class CallTimeouts {
     private final Queue<Call> calls = new ConcurrentLinkedQueue<>();
     private final AtomicBoolean scheduled = new AtomicBoolean();
 
-    /** @param limit the time limit of each call */
+    /** @param limit the timeout of each call */
     public CallTimeouts(Duration limit) {
         this.limit = limit;
     }

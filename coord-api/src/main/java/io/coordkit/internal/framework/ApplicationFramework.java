@@ -24,7 +24,7 @@ public interface ApplicationFramework {
             "A message, a saga, a signal, a cancellation or the id of an inbox cannot be stored, because the connection's transaction"
                     + " has ended. Give the listener the phase BEFORE_COMMIT, or REQUIRES_NEW";
 
-    /** Returns the framework for a part that the application has opened itself. */
+    /** Returns the framework for a component that the application has opened itself. */
     static ApplicationFramework onClassPath() {
         return ServiceLoader.load(ApplicationFramework.class, ApplicationFramework.class.getClassLoader())
                 .findFirst()
@@ -57,7 +57,7 @@ public interface ApplicationFramework {
     }
 
     /**
-     * Refuses code whose methods of this interface would return before their work is done.
+     * Rejects code whose methods of this interface would return before their work is done.
      *
      * @param name names the code at the beginning of a message
      * @throws ConfigurationException with the remedy
@@ -65,13 +65,13 @@ public interface ApplicationFramework {
     default void requireSynchronous(String name, Object code, Class<?> type) {}
 
     /**
-     * Refuses a setup in which {@link #run} would always fail. May borrow a connection.
+     * Rejects a setup in which {@link #run} would always fail. May borrow a connection.
      *
      * @throws ConfigurationException with the remedy
      */
     default void requireUsable() {}
 
-    /** Whether {@link #run} borrows on the caller's thread. It then cannot use a spare connection. */
+    /** Whether {@link #run} borrows on the caller's thread. It then cannot use a reserved connection. */
     default boolean borrowsAsCaller() {
         return false;
     }
@@ -82,7 +82,7 @@ public interface ApplicationFramework {
     }
 
     /**
-     * Hides this thread's transactions and sessions until the result is closed. Own writes run meanwhile. They keep the
+     * Hides this thread's transactions and sessions until the result is closed. Local work runs meanwhile. It keeps the
      * caller's tenant and user, but must not commit or roll back anything of the caller.
      */
     default Suspension suspend(DataSource source) {
@@ -90,7 +90,7 @@ public interface ApplicationFramework {
     }
 
     /**
-     * Waits for own writes that cannot run on their caller's thread, and then updates what the caller has loaded.
+     * Waits for local work that cannot run on its caller's thread, and then updates what the caller has loaded.
      *
      * @param otherThread runs its argument, and waits for it for a limited time
      */
@@ -118,7 +118,7 @@ public interface ApplicationFramework {
     default void afterCommit(Runnable action) {}
 
     /**
-     * Refuses the connection of this thread's transaction after its commit or rollback. Listeners can still use that
+     * Rejects the connection of this thread's transaction after its commit or rollback. Listeners can still use that
      * connection, but nothing commits their writes.
      *
      * @throws IllegalStateException if the connection is such a one
@@ -247,13 +247,13 @@ public interface ApplicationFramework {
         /** Makes the sessions without a transaction return their connections to the pool. */
         default void returnIdleConnections() {}
 
-        /** Discards what a failed run of the own writes has changed in the caller's entities. */
+        /** Discards what a failed run of the local work has changed in the caller's entities. */
         default void beforeRetry() {}
 
-        /** Reports that the own writes have committed, so {@link #close} keeps their changes to the caller's entities. */
+        /** Reports that the local work has committed, so {@link #close} keeps its changes to the caller's entities. */
         default void markCommitted() {}
 
-        /** Reports that the call has passed its time limit, so {@link #close} must not wait for the database. */
+        /** Reports that the call has passed its timeout, so {@link #close} must not wait for the database. */
         default void markOverdue() {}
 
         /** Resumes the transactions and sessions, and refreshes their outdated entities. */

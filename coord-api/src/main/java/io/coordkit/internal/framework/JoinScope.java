@@ -31,7 +31,7 @@ public final class JoinScope {
             return false;
         }
 
-        /** Whether the source's database takes part in this transaction. */
+        /** Whether the source's database takes component in this transaction. */
         boolean covers(JoiningSource source);
 
         /** Returns a new handle to this transaction's connection in the source's database. */

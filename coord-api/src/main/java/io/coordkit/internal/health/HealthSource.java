@@ -3,18 +3,19 @@ package io.coordkit.internal.health;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** A part, or its view for operators, that knows why it cannot work. Thread-safe. */
+/** A component, or its view for operators, that knows why it cannot work. Thread-safe. */
 public interface HealthSource {
 
     /**
-     * Returns what keeps this part from working now. Each text names the part, and says what to do. Asks no store.
+     * Returns what keeps this component from working now. Each text names the component, and says what to do. Asks no
+     * store.
      *
      * <p>A problem must end without a call from the application, because an instance that is not ready gets no
      * requests.
      */
     List<String> problems();
 
-    /** Whether the current {@link #problems} end by themselves when the part's store is back. */
+    /** Whether the current {@link #problems} end by themselves when the component's store is back. */
     default boolean recoversWithStore() {
         return false;
     }

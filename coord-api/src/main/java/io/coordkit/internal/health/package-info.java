@@ -1,4 +1,4 @@
-/** How parts tell a health check that they cannot work. */
+/** How components tell a health check that they cannot work. */
 @NullMarked
 package io.coordkit.internal.health;
 

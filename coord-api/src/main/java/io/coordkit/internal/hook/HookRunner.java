@@ -20,7 +20,7 @@ public final class HookRunner {
     private final Supplier<Optional<StepHook>> hook;
     private final StackTraces traces = new StackTraces();
 
-    /** @param hook is asked for each call, because a bean may not exist yet when a part opens */
+    /** @param hook is asked for each call, because a bean may not exist yet when a component opens */
     public HookRunner(Supplier<Optional<StepHook>> hook) {
         this.hook = hook;
     }
@@ -35,7 +35,7 @@ public final class HookRunner {
         return IS_IN_HOOK.get();
     }
 
-    /** Call this only on the thread of a step or of own writes. It may wait for the start of the application. */
+    /** Call this only on the thread of a step or of local work. It may wait for the start of the application. */
     public boolean hasHook() {
         return hook.get().isPresent();
     }

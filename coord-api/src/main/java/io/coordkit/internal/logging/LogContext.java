@@ -14,7 +14,7 @@ import org.slf4j.MDC;
  * keys {@code gid}, {@code traceId} and {@code spanId}. Tracing libraries write the last two as well, so the trace of a
  * request is known without a dependency on such a library. Immutable.
  *
- * @param gid the global id of the transaction
+ * @param gid the global ID of the transaction
  * @param traceparent the value of the W3C header {@code traceparent}; empty if there is no trace
  */
 public record LogContext(String gid, String traceparent) {

@@ -8,8 +8,8 @@ import java.util.function.LongSupplier;
 import org.slf4j.Logger;
 
 /**
- * Reports calls that a server refuses because they lack the {@link SharedSecrets}. Logs only one warning in 5 s,
- * because a coordinator without the secret repeats its calls. Thread-safe.
+ * Reports calls that a server rejects because they lack the {@link SharedSecrets}. Logs only one warning in 5 s,
+ * because a coordinator without the secret retries its calls. Thread-safe.
  */
 public final class WrongSecrets {
     private static final Duration QUIET = Duration.ofSeconds(5);
@@ -25,7 +25,7 @@ public final class WrongSecrets {
     }
 
     /**
-     * Reports one refused call, and returns the explanation for its sender.
+     * Reports one rejected call, and returns the explanation for its sender.
      *
      * @param call names the call in the log
      * @param peer the address of the sender

@@ -18,7 +18,7 @@ public final class CreateScript {
         this.isOptional = isOptional;
     }
 
-    /** Whether a later script than the first creates the table. The part must then also work without it. */
+    /** Whether a later script than the first creates the table. The component must then also work without it. */
     public boolean isOptional() {
         return isOptional;
     }

@@ -62,7 +62,7 @@ public interface Dialect {
         return Stream.of(DatabaseKind.values()).map(Dialect::of);
     }
 
-    /** The unit in which the driver of this URL expects time limits. Empty if it has none, or is unknown. */
+    /** The unit in which the driver of this URL expects timeouts. Empty if it has none, or is unknown. */
     static Optional<Duration> timeoutUnitOf(String jdbcUrl) {
         return all().flatMap(dialect -> dialect.timeoutUnit(jdbcUrl).stream()).findFirst();
     }
@@ -75,7 +75,7 @@ public interface Dialect {
     /** The names by which drivers call the database, in lower case. */
     Set<String> products();
 
-    /** The unit of the time limits in this URL. Empty if the URL is of another database, or has no such limits. */
+    /** The unit of the timeouts in this URL. Empty if the URL is of another database, or has no such limits. */
     Optional<Duration> timeoutUnit(String jdbcUrl);
 
     /** The class name of the driver's {@code XADataSource} for this URL. Empty if the URL is of another driver. */
@@ -141,7 +141,7 @@ public interface Dialect {
     /** The {@link #identity} as an SQL expression. Empty if the database has no {@link #updateAndCommit}. */
     Optional<String> identityExpression();
 
-    /** Whether the database refuses writes, as a replica does. */
+    /** Whether the database rejects writes, as a replica does. */
     boolean isReadOnly(Statements sql) throws SQLException;
 
     /** Whether the connection's account may write to the table now. Locks and changes no row. */
@@ -153,17 +153,17 @@ public interface Dialect {
     /** Ends the transaction that may be open on a connection without auto-commit. Commits none of its writes. */
     void endAbandonedTransaction(Connection connection) throws SQLException;
 
-    // Failures and time limits
+    // Failures and timeouts
 
     /** Returns the meaning of this database's own codes. Empty for all other failures, also of other databases. */
     Optional<SqlFailureKind> classify(SQLException failure);
 
-    /** The name of the server's time limit that has ended the session with this failure. */
+    /** The name of the server's timeout that has ended the session with this failure. */
     Optional<String> exceededLimit(SQLException failure);
 
     /**
      * Gives a conflict the standard SQL state and a remedy, if this database reports it as a general error. Frameworks
-     * repeat a transaction only after that state. Returns all other failures unchanged.
+     * retry a transaction only after that state. Returns all other failures unchanged.
      *
      * @param call names the call in the application's transaction, at the beginning of the message
      */
@@ -326,7 +326,7 @@ public interface Dialect {
 
     /**
      * Returns an SQL expression for each value of the session that a policy, trigger, routine or default may read, such as
-     * its tenant. The session's id stands for an unknown value, because it is never equal on two connections.
+     * its tenant. The session's ID stands for an unknown value, because it is never equal on two connections.
      */
     List<String> sessionReads(Statements sql) throws SQLException;
 

@@ -172,7 +172,7 @@ enum H2Dialect implements Dialect {
             case 90097 -> Optional.of(SqlFailureKind.READ_ONLY);
             case 90096 -> Optional.of(SqlFailureKind.NO_RIGHT);
             case 90146, 90149 -> Optional.of(SqlFailureKind.NO_DATABASE);
-            // The URL is malformed, has an unknown or repeated setting, or has a path that is relative or not a file.
+            // The URL is malformed, has an unknown or duplicate setting, or has a path that is relative or not a file.
             // Or its MODE lacks a type of column that the tables need.
             case 50004, 90011, 90046, 90066, 90113, 90138 -> Optional.of(SqlFailureKind.BAD_URL);
             default -> Optional.empty();
@@ -342,8 +342,8 @@ enum H2Dialect implements Dialect {
     }
 
     /**
-     * Compares the ids of the transactions. A transaction has none until it has written something. A savepoint would not
-     * help, because H2 reports no error for an unknown one.
+     * Compares the IDs of the transactions. A transaction has none until it has written something. A savepoint would
+     * not help, because H2 reports no error for an unknown one.
      */
     @Override
     public Statements.Call<Boolean> watchTransaction(Statements sql, String name) throws SQLException {

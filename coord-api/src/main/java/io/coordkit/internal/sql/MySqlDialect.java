@@ -162,7 +162,7 @@ enum MySqlDialect implements Dialect {
 
     /**
      * A node of a cluster applies the commits of other nodes a moment later. Until then, a release would not find its lock,
-     * and a query would miss a decision. {@code sql_safe_updates} refuses writes by their plans, even some by key.
+     * and a query would miss a decision. {@code sql_safe_updates} rejects writes by their plans, even some by key.
      */
     @Override
     public ServerTraits traits(Statements sql) throws SQLException {
@@ -647,7 +647,7 @@ enum MySqlDialect implements Dialect {
         return true;
     }
 
-    /** A key may cover only the beginning of a text. It then refuses different texts that begin alike. */
+    /** A key may cover only the beginning of a text. It then rejects different texts that begin alike. */
     @Override
     public List<KeyColumn> uniqueKeys(Statements sql, QualifiedTable table) throws SQLException {
         return sql.list(

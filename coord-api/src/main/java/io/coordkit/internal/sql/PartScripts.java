@@ -11,14 +11,14 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The numbered scripts that create and change the tables of a part. The start, coordctl, Flyway and Liquibase all read
- * these files. The first one of the package {@code io.coordkit.txn.saga} is its resource
+ * The numbered scripts that create and change the tables of a component. The start, coordctl, Flyway and Liquibase all
+ * read these files. The first one of the package {@code io.coordkit.txn.saga} is its resource
  * {@code tables/<database>/R__coordkit_txn_saga_001.sql}. Scripts are found by counting, so a new one needs no entry.
  *
- * @param owner a class in the part's package
+ * @param owner a class in the component's package
  */
 public record PartScripts(Dialect dialect, Class<?> owner) {
-    /** The names of the part's tables, in the order of the scripts. */
+    /** The names of the component's tables, in the order of the scripts. */
     public List<String> tables() {
         return additions().stream().map(Addition::table).distinct().toList();
     }

@@ -213,7 +213,7 @@ enum PostgreSqlDialect implements Dialect {
         }
     }
 
-    /** A write to a foreign table takes no transaction id, but a lock. */
+    /** A write to a foreign table takes no transaction ID, but a lock. */
     private boolean hasWrittenNothing(Connection connection) {
         try {
             return new Statements(connection, this)
@@ -480,7 +480,7 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     /**
-     * After a failed statement, PostgreSQL treats a commit as a rollback, without an error. It refuses every other
+     * After a failed statement, PostgreSQL treats a commit as a rollback, without an error. It rejects every other
      * statement then. This one also checks the deferred constraints.
      */
     @Override

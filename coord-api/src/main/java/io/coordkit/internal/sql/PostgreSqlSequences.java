@@ -9,8 +9,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Reads the sequence of a column from PostgreSQL's catalog. Sequences number messages and some ids, so they must always
- * rise. A sequence is refused if it descends, cycles, has a {@code CACHE} above 1 or is {@code UNLOGGED}. Source:
+ * Reads the sequence of a column from PostgreSQL's catalog. Sequences number messages and some IDs, so they must always
+ * rise. A sequence is rejected if it descends, cycles, has a {@code CACHE} above 1 or is {@code UNLOGGED}. Source:
  * "pg_sequence" and "pg_depend" in PostgreSQL's manual.
  */
 final class PostgreSqlSequences {

@@ -5,7 +5,8 @@ package io.coordkit.internal.sql;
  *
  * @param cluster the kind of cluster, if other nodes accept writes too
  * @param freshReads makes each statement and transaction see all earlier commits, also those of other nodes
- * @param ownWrites lifts limits that would refuse Coordkit's own statements. It must not apply to the application's code
+ * @param ownWrites lifts limits that would reject Coordkit's own statements. It must not apply to the application's
+ *     code
  */
 public record ServerTraits(Cluster cluster, StatementSetting freshReads, StatementSetting ownWrites) {
     public static final ServerTraits ORDINARY =

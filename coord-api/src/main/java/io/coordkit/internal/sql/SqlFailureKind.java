@@ -31,7 +31,7 @@ public enum SqlFailureKind {
     BAD_STATEMENT,
     /** The table was created or rebuilt after the first read of this transaction. Only a new one can use it. */
     NEWER_TABLE,
-    /** The wall filter of the pool Druid has refused the statement, and the database has not seen it. */
+    /** The wall filter of the pool Druid has rejected the statement, and the database has not seen it. */
     FILTERED,
     OTHER;
 
@@ -75,7 +75,7 @@ public enum SqlFailureKind {
         return Causes.first(SQLException.class, failure);
     }
 
-    /** Returns the name of the server's setting, if that time limit has caused the failure or one of its causes. */
+    /** Returns the name of the server's setting, if that timeout has caused the failure or one of its causes. */
     public static Optional<String> exceededLimit(Throwable failure) {
         return Causes.chain(failure)
                 .filter(SQLException.class::isInstance)
@@ -99,7 +99,7 @@ public enum SqlFailureKind {
         return this == CONFLICT || this == LOCK_TIMEOUT;
     }
 
-    /** Whether the account lacks a right, or the server refuses writes. */
+    /** Whether the account lacks a right, or the server rejects writes. */
     public boolean isForbidden() {
         return this == NO_RIGHT || this == READ_ONLY;
     }

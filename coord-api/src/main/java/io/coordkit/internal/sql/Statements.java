@@ -228,7 +228,7 @@ public class Statements {
         return call.run();
     }
 
-    /** Returns the text to send for a write. A subclass can add a time limit. */
+    /** Returns the text to send for a write. A subclass can add a timeout. */
     protected String forWrite(String sql) {
         return sql;
     }

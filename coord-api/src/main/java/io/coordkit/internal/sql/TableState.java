@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A table as a process has found it. A feature asks here for what later {@link PartScripts} add, and is refused with the
- * script's name if that is missing. Immutable.
+ * A table as a process has found it. A feature asks here for what later {@link PartScripts} add, and is rejected with
+ * the script's name if that is missing. Immutable.
  */
 public final class TableState {
     private static final Logger log = LoggerFactory.getLogger(TableState.class);
@@ -30,7 +30,7 @@ public final class TableState {
     /**
      * Reads the catalog, and changes nothing.
      *
-     * @param owner a class in the part's package
+     * @param owner a class in the component's package
      */
     public static TableState read(Statements sql, QualifiedTable table, Class<?> owner) throws SQLException {
         return read(sql, table, new PartScripts(sql.dialect(), owner).table(table.name()), "");
@@ -82,8 +82,8 @@ public final class TableState {
     }
 
     /**
-     * Whether the table is newer than the first four releases. Only {@code CREATE TABLE} has this column, and no change
-     * adds it. It is in the tables of messages, sagas and outside calls.
+     * Whether the table is newer than releases 1 to 4. Only {@code CREATE TABLE} has this column, and no change
+     * adds it. It is in the tables of messages, sagas and external calls.
      */
     public boolean hasOriginMark() {
         return has("origin_mark");

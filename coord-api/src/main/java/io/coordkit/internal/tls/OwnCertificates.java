@@ -29,7 +29,7 @@ final class OwnCertificates {
     private OwnCertificates() {}
 
     /**
-     * Refuses a key that belongs to another certificate. If no certificate is valid now, refuses a renewal. The start
+     * Rejects a key that belongs to another certificate. If no certificate is valid now, rejects a renewal. The start
      * only warns then, because some peers, such as load balancers, do not check the dates.
      */
     static void check(KeyStore store, char[] password, List<Path> files, boolean isRenewal)

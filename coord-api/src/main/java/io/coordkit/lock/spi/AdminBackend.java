@@ -64,7 +64,7 @@ public interface AdminBackend {
     }
 
     /**
-     * Refuses all later renewals of the given holder. So the holder learns of its loss at the next renewal, or at
+     * Rejects all later renewals of the given holder. So the holder learns of its loss at the next renewal, or at
      * the next {@link Candidacy#poll}. The store gives the lock to the next client only after the holder has released
      * it, or its TTL or lease has passed.
      *

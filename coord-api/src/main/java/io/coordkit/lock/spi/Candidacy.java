@@ -18,9 +18,9 @@ import java.util.concurrent.CompletionStage;
 public interface Candidacy {
 
     /**
-     * Asks for the lock. Idempotent: a repeated call, or a duplicate made by the network, never results in a second or
+     * Asks for the lock. Idempotent: a retried call, or a duplicate made by the network, never results in a second or
      * a different grant. The client repeats the call after a wake-up, after {@link Answer.Pending#retryAfter}, and
-     * after a failure. If the call fails with a {@link io.coordkit.ConfigurationException}, the client does not repeat
+     * after a failure. If the call fails with a {@link io.coordkit.ConfigurationException}, the client does not retry
      * it, and all callers that wait get the error at once.
      *
      * <p>The network may deliver a duplicate of this call late. So always send the TTL with which the request was

@@ -15,7 +15,7 @@ public final class MessageLimits {
 
     private MessageLimits() {}
 
-    /** Checks and returns the name of a destination or a receiver, or the id of a message. */
+    /** Checks and returns the name of a destination or a receiver, or the ID of a message. */
     public static String name(String field, String name) {
         Objects.requireNonNull(name, () -> field + " must not be null");
         if (name.isEmpty() || name.length() > MAX_NAME || !name.chars().allMatch(c -> c > ' ' && c < 0x7f)) {
@@ -30,7 +30,7 @@ public final class MessageLimits {
         return text("key", key);
     }
 
-    /** Checks a key, or an id of an inbox, and returns it in UTF-8. */
+    /** Checks a key, or an ID of an inbox, and returns it in UTF-8. */
     public static byte[] text(String field, String text) {
         byte[] bytes = text.length() > MAX_KEY ? new byte[0] : TEXT.write(text);
         if (bytes.length == 0 || bytes.length > MAX_KEY) {

@@ -29,7 +29,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * The destinations that a server offers to other services. Each has threads of its own, so a destination that hangs
- * delays no other one. The repeat of a message whose call still runs gets the outcome of that call. Thread-safe.
+ * delays no other one. The retry of a message whose call still runs gets the outcome of that call. Thread-safe.
  */
 public final class ServedDestinations {
     private static final Logger log = LoggerFactory.getLogger(ServedDestinations.class);

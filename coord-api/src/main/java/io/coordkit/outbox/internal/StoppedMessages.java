@@ -4,7 +4,7 @@ import io.coordkit.txn.internal.TxnCommands;
 import java.time.Duration;
 import java.time.Instant;
 
-/** What senders and tools know about a message that is no longer repeated, because it seems to kill its process. */
+/** What senders and tools know about a message that is no longer retried, because it seems to kill its process. */
 public final class StoppedMessages {
     /** Marks such a message. So processes of all versions leave it alone, and their tools can retry or skip it. */
     public static final Instant NEXT_ATTEMPT = Instant.parse("9999-01-01T00:00:00Z");

@@ -90,7 +90,7 @@ public final class SagaCall {
     /**
      * Checks the argument of {@link SagaEndpoint#forget}, and returns an immutable copy.
      *
-     * @throws IllegalArgumentException unless there are 1 to {@link #MAX_FORGOTTEN} valid ids of runs
+     * @throws IllegalArgumentException unless there are 1 to {@link #MAX_FORGOTTEN} valid IDs of runs
      */
     public static List<String> checkRuns(List<String> runs) {
         if (runs.isEmpty() || runs.size() > MAX_FORGOTTEN) {
@@ -99,7 +99,7 @@ public final class SagaCall {
         return runs.stream().map(run -> check("run", run)).toList();
     }
 
-    /** A random id that the saga got at its start. A later saga with the same {@link #sagaId} has another one. */
+    /** A random ID that the saga got at its start. A later saga with the same {@link #sagaId} has another one. */
     public String run() {
         return run;
     }
@@ -109,7 +109,7 @@ public final class SagaCall {
         return step;
     }
 
-    /** The id that the application has given to the saga. */
+    /** The ID that the application has given to the saga. */
     public String sagaId() {
         return sagaId;
     }

@@ -9,13 +9,13 @@ import java.util.concurrent.CompletionStage;
  * Connects sagas to a participant, by a local call or by a network client. Thread-safe.
  *
  * <p>Each returned {@code CompletionStage} completes within the endpoint's own call timeout. If the stage fails, the
- * outcome is unknown, and the saga repeats the call. If the participant has no capacity for the call, the stage fails
+ * outcome is unknown, and the saga retries the call. If the participant has no capacity for the call, the stage fails
  * with a {@link io.coordkit.txn.ParticipantBusyException}.
  */
 public interface SagaEndpoint extends AutoCloseable {
 
     /**
-     * Runs the action of a step, at most once. A repeated call gets the first answer, with the same result. If the
+     * Runs the action of a step, at most once. A duplicate call gets the first answer, with the same result. If the
      * participant's type has no result, a success is answered as "done" without a result.
      *
      * <p>A refusal with the code {@link BranchReply.Code#BUSINESS} is final: the step has not taken effect, and never
@@ -35,8 +35,8 @@ public interface SagaEndpoint extends AutoCloseable {
     CompletionStage<BranchReply> compensate(SagaCall call);
 
     /**
-     * Tells the participant that these sagas, named by their run ids, have ended, so that it can delete its rows some
-     * time later. Call this only after the end is durable, for each participant that a run may have called. Repeat it
+     * Tells the participant that these sagas, named by their run IDs, have ended, so that it can delete its rows some
+     * time later. Call this only after the end is durable, for each participant that a run may have called. Retry it
      * until it is done. Unknown runs are no error.
      *
      * @param participant the name under which the sagas know the participant

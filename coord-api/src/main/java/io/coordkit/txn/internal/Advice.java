@@ -32,15 +32,15 @@ public record Advice(
     public static final String TOOK_EFFECT = "took-effect";
     public static final String NO_EFFECT = "no-effect";
 
-    /** The stage of an advice. Work by hand has three steps: {@link #STOP}, {@link #CHECK} and {@link #REPORT}. */
+    /** The stage of an advice. Manual work has three steps: {@link #STOP}, {@link #CHECK} and {@link #REPORT}. */
     public enum Role {
-        /** An item has at most one. Without it, the work by hand is recommended. */
+        /** An item has at most one. Without it, the manual work is recommended. */
         RECOMMENDED,
         /** While an item has this advice, Coordkit may still make its call. So it has none for the later steps. */
         STOP,
         CHECK,
         REPORT,
-        /** What follows the work by hand. */
+        /** What follows the manual work. */
         AFTERWARDS,
         /** A branch of a transaction that may still confirm or cancel itself. */
         OPEN_BRANCH,

@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * The items that need an operator for the same reason, such as all messages whose delivery to one destination has
- * failed. Errors often contain the id of their item, so they are not part of a cause. Immutable.
+ * failed. Errors often contain the ID of their item, so they are not part of a cause. Immutable.
  *
  * @param text states the cause in one sentence, and identifies it
  * @param subject the participant, the name of the saga, or the destination; empty if there is none

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 public interface BranchAdmins {
     List<BranchAdmin> branchAdmins();
 
-    /** Returns those of all parts that have some, each once. */
+    /** Returns those of all components that have some, each once. */
     static List<BranchAdmin> of(Collection<?> parts) {
         return parts.stream()
                 .flatMap(part -> part instanceof BranchAdmins owner ? owner.branchAdmins().stream() : Stream.empty())

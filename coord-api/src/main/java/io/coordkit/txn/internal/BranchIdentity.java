@@ -9,7 +9,7 @@ import java.util.Optional;
 
 /**
  * What identifies a branch: its log, gid, number, participant and request. Gid and number alone are not enough. Two
- * logs can use the same gid, and a gid that runs again can give a number to other work. Guards, inquiries and
+ * logs can use the same gid, and a gid that runs again can give a number to other work. Guards, outcome queries and
  * coordinators all compare branches by {@link #compare}.
  *
  * <p>An empty text stands for an unknown part, which matches every value. Immutable.
@@ -69,7 +69,7 @@ public record BranchIdentity(
                 .sentTo(call.participant());
     }
 
-    /** Leaves the log unknown, because a log answers only inquiries about its own transactions. */
+    /** Leaves the log unknown, because a log answers only outcome queries about its own transactions. */
     public static BranchIdentity of(Inquiry inquiry) {
         return of(inquiry.gid(), inquiry.branch()).sentTo(inquiry.participant()).withRequest(inquiry.payloadHash());
     }

@@ -11,7 +11,7 @@ import java.util.regex.Pattern;
  *
  * @param name as given to the coordinator; it may contain slashes and number signs
  * @param start the number of this start, which rises with every start under that name
- * @param mark the first characters of the random id of the coordinator's log; empty if unknown
+ * @param mark the first characters of the random ID of the coordinator's log; empty if unknown
  */
 public record CoordinatorId(String name, long start, String mark) {
     private static final int DECIMAL = 10;
@@ -57,7 +57,7 @@ public record CoordinatorId(String name, long start, String mark) {
         return toString(DECIMAL);
     }
 
-    /** Returns the mark of the log with this random id. */
+    /** Returns the mark of the log with this random ID. */
     public static String markOf(String logIdentity) {
         return logIdentity.substring(0, Math.min(MARK_LENGTH, logIdentity.length()));
     }

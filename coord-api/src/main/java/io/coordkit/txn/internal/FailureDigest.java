@@ -4,8 +4,8 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
- * Recognises the repeat of a failure, so that it does not refuse an operator's action. Errors often contain a time, a
- * duration or the id of a request. So words with digits are ignored, except status codes such as 503.
+ * Recognises the repeat of a failure, so that it does not reject an operator's action. Errors often contain a time, a
+ * duration or the ID of a request. So words with digits are ignored, except status codes such as 503.
  */
 public final class FailureDigest {
     private static final Pattern AMOUNT = Pattern.compile("\\d{1,19} (ms|s|min|h|attempts)\\b");

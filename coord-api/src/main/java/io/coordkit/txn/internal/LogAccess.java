@@ -59,13 +59,13 @@ public interface LogAccess extends AutoCloseable {
     /** Hands marked transactions to {@link #NOBODY}, unless they have changed. Returns the gids that it has handed over. */
     Set<String> retry(List<TxnEntry> seen);
 
-    /** Ends an unfinished transaction by hand. Returns false if it has changed. */
+    /** Ends an unfinished transaction manually. Returns false if it has changed. */
     boolean finish(TxnEntry seen, String note);
 
     /** Aborts a transaction unless it is decided, and returns the decision that stands. */
     TxnStatus abort(String gid, String reason);
 
-    /** Returns the log's random id; empty if no coordinator has used the log. */
+    /** Returns the log's random ID; empty if no coordinator has used the log. */
     default String identity() {
         String reason =
                 find(TxnEntry.IDENTITY).map(entry -> entry.status().reason()).orElse("");

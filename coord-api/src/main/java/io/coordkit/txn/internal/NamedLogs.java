@@ -15,10 +15,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentSkipListMap;
 
 /**
- * Finds the transaction log for an inquiry, in participants and in servers.
+ * Finds the transaction log for an outcome query, in participants and in servers.
  *
- * <p>A log may have got its name after a branch was stored under {@code default}. An inquiry about such a branch goes to
- * all known logs. That is safe only if it has a {@link CoordinatorId#mark}, by which each other log refuses it.
+ * <p>A log may have got its name after a branch was stored under {@code default}. An outcome query about such a branch
+ * goes to all known logs. That is safe only if it has a {@link CoordinatorId#mark}, by which each other log rejects it.
  */
 public final class NamedLogs {
     /** The name of a log, or of a service, that was given none. */
@@ -26,7 +26,7 @@ public final class NamedLogs {
 
     private NamedLogs() {}
 
-    /** Returns the endpoint for inquiries with this origin; empty if none of these logs can have the outcome. */
+    /** Returns the endpoint for outcome queries with this origin; empty if none of these logs can have the outcome. */
     public static Optional<InquiryEndpoint> find(Map<String, InquiryEndpoint> logs, TxnOrigin origin) {
         InquiryEndpoint named = logs.get(origin.home());
         Map<String, InquiryEndpoint> others = new TreeMap<>(logs);
@@ -39,8 +39,8 @@ public final class NamedLogs {
     }
 
     /**
-     * Returns one endpoint for two logs. The second is asked only if the first, which should be in this process, refuses
-     * the inquiry's mark. The caller closes both.
+     * Returns one endpoint for two logs. The second is asked only if the first, which should be in this process,
+     * rejects the outcome query's mark. The caller closes both.
      */
     public static InquiryEndpoint either(InquiryEndpoint first, InquiryEndpoint second) {
         return inquiry -> first.ask(inquiry)

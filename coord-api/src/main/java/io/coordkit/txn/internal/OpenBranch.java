@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  * The row that a participant has for a branch which has not acknowledged its decision.
  *
  * <p>The participant asks the log, and runs its confirm or cancel, also after the transaction was ended by force. If an
- * operator has done that work by hand, it would happen twice. So an end by force first stops the branch.
+ * operator has done that work manually, it would happen twice. So an end by force first stops the branch.
  */
 public record OpenBranch(BranchDetails row, BranchAdmin admin) {
     private static final Logger log = LoggerFactory.getLogger(OpenBranch.class);
@@ -32,7 +32,7 @@ public record OpenBranch(BranchDetails row, BranchAdmin admin) {
         boolean stopDecided(String id, boolean commit, String reason);
     }
 
-    /** Returns the id by which operators name a branch at its participant, such as {@code order-17/1}. */
+    /** Returns the ID by which operators name a branch at its participant, such as {@code order-17/1}. */
     public static String id(String gid, String branch) {
         return gid + "/" + branch.replace("%", "%25").replace("/", "%2F");
     }
@@ -62,7 +62,7 @@ public record OpenBranch(BranchDetails row, BranchAdmin admin) {
         }
     }
 
-    /** Whether the participant has confirmed or cancelled the branch meanwhile, or an operator has settled it. */
+    /** Whether the participant has confirmed or cancelled the branch meanwhile, or an operator has resolved it. */
     public boolean hasEnded() {
         return row.state().equals("confirmed") || row.state().equals("cancelled");
     }
@@ -89,7 +89,7 @@ public record OpenBranch(BranchDetails row, BranchAdmin admin) {
                 if (!each.hasEnded() && ((Stoppable) each.admin).stopDecided(each.row.id(), commit, reason)) {
                     stopped.add(each);
                 }
-            } catch (ConfigurationException oldTable) { // it cannot be settled either, so force is the only way out
+            } catch (ConfigurationException oldTable) { // it cannot be resolved either, so force is the only way out
                 warnings.append(". Branch " + each.row.id() + " cannot be stopped, and its participant would repeat any"
                         + " work by hand. " + oldTable.getMessage());
             }

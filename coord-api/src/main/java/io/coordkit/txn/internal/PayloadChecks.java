@@ -5,7 +5,7 @@ import io.coordkit.txn.PayloadReader;
 import java.io.IOException;
 import java.util.Objects;
 
-/** Checks the application's values while they can still be refused. Works with every codec. */
+/** Checks the application's values while they can still be rejected. Works with every codec. */
 public final class PayloadChecks {
     private PayloadChecks() {}
 

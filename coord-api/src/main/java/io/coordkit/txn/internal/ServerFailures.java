@@ -35,7 +35,7 @@ public final class ServerFailures {
     private final AtomicLong suppressed = new AtomicLong();
     private final StackTraces traces = new StackTraces();
 
-    /** @param repetition the sentence that says who repeats a call */
+    /** @param repetition the sentence that says who retries a call */
     public ServerFailures(Logger log, String repetition) {
         this.log = log;
         this.repetition = repetition;

@@ -5,7 +5,7 @@ import java.util.EnumSet;
 import java.util.List;
 
 /**
- * The words for each way to settle a stopped call. The console, {@code coordctl} and the runbook all use them.
+ * The words for each way to resolve a stopped call. The console, {@code coordctl} and the runbook all use them.
  *
  * <p>A choice is named after what Coordkit does next. A name for what has happened can be misread: an operator who has
  * refunded a charge has "undone" something, but has done the work of the compensation.

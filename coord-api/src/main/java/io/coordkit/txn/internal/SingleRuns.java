@@ -133,7 +133,7 @@ public final class SingleRuns {
                 : committed(outcome.gid());
     }
 
-    /** Only reads. The coordinator that got no answer repeats its request by itself. */
+    /** Only reads. The coordinator that got no answer retries its request by itself. */
     private TxnStatus awaitDecision(Outcome.Unknown<?> unknown, long end) {
         Throwable cause = unknown.cause();
         for (int polls = 1; !Thread.currentThread().isInterrupted(); polls++) {

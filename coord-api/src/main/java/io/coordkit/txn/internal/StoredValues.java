@@ -5,8 +5,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * An admin that can read the application's own data of an item, for an operator who finishes its work by hand. The data
- * may be personal, so it belongs in no list and no log. Thread-safe.
+ * An admin that can read the application's own data of an item, for an operator who finishes its work manually. The
+ * data may be personal, so it belongs in no list and no log. Thread-safe.
  */
 public interface StoredValues {
     /** Returns the values of a saga, branch or message, in the order of their making; empty if it is not stored. */

@@ -16,7 +16,7 @@ public interface StrictReader {
      */
     void requireStrict(byte[] bytes) throws IOException;
 
-    /** Reads UTF-8 that a person has entered. Refuses a blank text, and a byte order mark. */
+    /** Reads UTF-8 that a person has entered. Rejects a blank text, and a byte order mark. */
     static String text(byte[] bytes) throws IOException {
         String text;
         try {

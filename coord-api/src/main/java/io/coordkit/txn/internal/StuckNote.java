@@ -24,7 +24,7 @@ public final class StuckNote {
     public static final String NEXT_BRANCH = "; " + FIRST_BRANCH;
     public static final String END_OF_NAME = "): ";
 
-    /** Marks the refusal of a branch that an operator can settle at its participant. */
+    /** Marks the refusal of a branch that an operator can resolve at its participant. */
     public static final String STOPPED_BRANCH = "needs attention: ";
 
     /** The beginning of the note that replaces this one when an operator ends the transaction. */
@@ -99,7 +99,7 @@ public final class StuckNote {
                 .toList();
     }
 
-    /** Returns the last result of the branch with this id, as in {@link #branches}; empty if the note has none. */
+    /** Returns the last result of the branch with this ID, as in {@link #branches}; empty if the note has none. */
     public static Optional<String> lastError(String note, String branch) {
         return branches(note).stream()
                 .filter(each -> each.id().equals(branch) && !each.lastResult().isEmpty())

@@ -16,7 +16,7 @@ import java.util.List;
 public record TxnEntry(
         TxnStatus status, long epoch, String coordinator, TxnFacts facts, List<Branch> branches, String unreadable) {
 
-    /** The gid of the entry that holds the log's random id. That entry is no transaction. */
+    /** The gid of the entry that holds the log's random ID. That entry is no transaction. */
     public static final String IDENTITY = "coordkit:log-identity";
 
     /** The gid of the entry that names the service to which the log belongs. That entry is no transaction. */

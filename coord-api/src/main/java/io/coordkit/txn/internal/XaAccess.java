@@ -26,7 +26,7 @@ public interface XaAccess {
      * A prepared branch.
      *
      * @param database a database on whose server the branch is
-     * @param branch the id by which the log knows the branch
+     * @param branch the ID by which the log knows the branch
      * @param participant the coordinator's name for the participant that has prepared the branch; empty if the name is
      *     unknown; null if a coordinator has prepared it
      * @param otherLog the name of the log that decides, if this log is not known to be that one; otherwise empty

@@ -8,7 +8,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A participant's answer to a call. If a call fails, there is no answer. The participant may then have carried out the
- * call or not, so the coordinator repeats it.
+ * call or not, so the coordinator retries it.
  */
 public sealed interface BranchReply {
 
@@ -109,7 +109,7 @@ public sealed interface BranchReply {
          * confirm.
          */
         WRONG_STATE,
-        /** An earlier call with the same gid and branch id had another payload, participant or log. */
+        /** An earlier call with the same gid and branch ID had another payload, participant or log. */
         PAYLOAD_MISMATCH,
         /**
          * The participant's data may contradict the decision, so an operator must check it. There are three causes:

@@ -8,18 +8,18 @@ import java.util.regex.Pattern;
  * participant's part of a transaction. Immutable.
  *
  * <p>Suppose that branch 1 reserves two seats, and the coordinator crashes. The transaction runs again with the same
- * global id (gid), and commits. But this time, its branch 1 is at another participant. The two seats must not be
- * confirmed then. So an inquiry should also carry the {@link #participant} and the {@link #payloadHash} of its try; see
- * {@link #about}.
+ * global ID (gid), and commits. But this time, its branch 1 is at another participant. The two seats must not be
+ * confirmed then. So an outcome query should also carry the {@link #participant} and the {@link #payloadHash} of its
+ * try; see {@link #about}.
  *
- * <p>These two values are not components of the record. An inquiry that you create from the three components lacks
- * them, but is equal to this one.
+ * <p>These two values are not components of the record. An outcome query that you create from the three components
+ * lacks them, but is equal to this one.
  *
  * @param origin the coordinator and the log of the transaction, as the participant got them with the try
  */
 public record Inquiry(String gid, String branch, TxnOrigin origin) {
     /**
-     * Separates the branch id, the participant and the hash, which share the field {@code branch}. A released record
+     * Separates the branch ID, the participant and the hash, which share the field {@code branch}. A released record
      * cannot get new components, and endpoints that wrap another one would not forward a new method.
      */
     private static final String SEPARATOR = "\u001f";
@@ -49,9 +49,9 @@ public record Inquiry(String gid, String branch, TxnOrigin origin) {
     }
 
     /**
-     * Returns a copy of this inquiry with the participant and the payload's hash of the try. The log compares them with
-     * the committed branch, and answers "cancel" if they differ. So never guess a value. Pass an empty string if it is
-     * unknown, and it is not compared.
+     * Returns a copy of this outcome query with the participant and the payload's hash of the try. The log compares
+     * them with the committed branch, and answers "cancel" if they differ. So never guess a value. Pass an empty string
+     * if it is unknown, and it is not compared.
      *
      * @param participant exactly as the coordinator sent it. A participant's own name may be another one
      * @param payloadHash 64 lower-case hexadecimal digits

@@ -27,9 +27,9 @@ public sealed interface InquiryReply {
     record Cancel(long epoch, String reason) implements InquiryReply {}
 
     /**
-     * Returns the answer to an inquiry about a decided transaction. The answer is to confirm if the commit has a branch
-     * with the inquiry's branch id, participant and payload. Values that the inquiry lacks are not compared. Otherwise,
-     * the answer is to cancel.
+     * Returns the answer to an outcome query about a decided transaction. The answer is to confirm if the commit has a
+     * branch with the outcome query's branch ID, participant and payload. Values that the outcome query lacks are not
+     * compared. Otherwise, the answer is to cancel.
      *
      * @param transaction the entry in the log
      */
@@ -38,9 +38,9 @@ public sealed interface InquiryReply {
     }
 
     /**
-     * Returns the answer about the branch with this id. This method compares only the id. Prefer {@link #to}, which
+     * Returns the answer about the branch with this ID. This method compares only the ID. Prefer {@link #to}, which
      * also compares the participant and the payload. So it does not confirm a different reservation that another run of
-     * the gid made under the same branch id.
+     * the gid made under the same branch ID.
      *
      * @param transaction the entry in the log
      */

@@ -14,7 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 
 /**
- * Stores the decisions of coordinators. A log accepts only one decision for each gid (global transaction id). Every
+ * Stores the decisions of coordinators. A log accepts only one decision for each gid (global transaction ID). Every
  * reader finds the same decision, after any crash. A transaction is in the log from its decision on, and there is no
  * record of its beginning. An abort stays in the log at least until the transaction's deadline, so that no commit can
  * follow it.
@@ -44,7 +44,7 @@ public interface TxnLog extends AutoCloseable {
      * Renews the lease for the given time from now, even if it had already ended. Transactions that other coordinators
      * have claimed in the meantime stay with those coordinators.
      *
-     * @param coordinator the coordinator's id, from {@link CoordinatorLease#coordinator}
+     * @param coordinator the coordinator's ID, from {@link CoordinatorLease#coordinator}
      * @return the new lease; empty if the coordinator has left, or if another coordinator was started under the same
      *     name
      */
@@ -177,7 +177,7 @@ public interface TxnLog extends AutoCloseable {
      * Deletes finished transactions that were decided at least {@code retention} ago and are past their deadline. Also
      * deletes coordinators whose lease ended at least that long ago.
      *
-     * <p>A committed transaction that an operator has ended by hand is never deleted. Some of its participants may
+     * <p>A committed transaction that an operator has ended manually is never deleted. Some of its participants may
      * still ask for the outcome. Without the entry, they would be told to cancel.
      *
      * @param limit the greatest number of transactions to delete, 1 or greater

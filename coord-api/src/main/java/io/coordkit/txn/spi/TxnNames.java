@@ -4,7 +4,7 @@ import io.coordkit.internal.logging.LogText;
 import java.util.regex.Pattern;
 
 /**
- * Checks that global transaction ids (gids), branch ids and other names are valid. Transaction logs, participants and
+ * Checks that global transaction IDs (gids), branch IDs and other names are valid. Transaction logs, participants and
  * network formats all use these same checks.
  */
 public final class TxnNames {
@@ -17,7 +17,7 @@ public final class TxnNames {
     private TxnNames() {}
 
     /**
-     * Checks and returns a gid, which is the global id of a transaction.
+     * Checks and returns a gid, which is the global ID of a transaction.
      *
      * @throws IllegalArgumentException unless it is 1 to 64 printable ASCII characters without spaces
      */
@@ -26,7 +26,7 @@ public final class TxnNames {
     }
 
     /**
-     * Checks and returns a branch id.
+     * Checks and returns a branch ID.
      *
      * @throws IllegalArgumentException unless it is 1 to 32 printable ASCII characters without spaces
      */
@@ -62,7 +62,7 @@ public final class TxnNames {
     }
 
     /**
-     * Checks and returns the id of a coordinator in its log, which consists of its name and the number of its start.
+     * Checks and returns the ID of a coordinator in its log, which consists of its name and the number of its start.
      *
      * @throws IllegalArgumentException unless it is 1 to 96 printable ASCII characters without spaces
      */

@@ -8,7 +8,7 @@ import java.time.Instant;
  *
  * @param home the name of the log that decides about the transaction: 1 to 64 printable ASCII characters
  * @param coordinator identifies the coordinator, in 1 to 96 printable ASCII characters. An example is
- *     {@code shop/1797935929598#2efk}. The part before {@code #} is the coordinator's id in its log: its name, a slash,
+ *     {@code shop/1797935929598#2efk}. The part before {@code #} is the coordinator's ID in its log: its name, a slash,
  *     and a number that rises with every start. The part after {@code #} identifies the log, so that a log can
  *     recognise its own coordinators
  * @param epoch a number that rises each time a coordinator takes over the transaction. Participants refuse calls with a

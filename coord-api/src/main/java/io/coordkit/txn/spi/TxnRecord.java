@@ -35,7 +35,7 @@ public record TxnRecord(
         return state.isCommit() ? Decision.COMMIT : Decision.abort(reason);
     }
 
-    /** Whether the decision has a branch with that id. {@link InquiryReply#to} compares the whole branch. */
+    /** Whether the decision has a branch with that ID. {@link InquiryReply#to} compares the whole branch. */
     public boolean includes(String branch) {
         return branches.stream().anyMatch(each -> each.id().equals(branch));
     }

@@ -22,7 +22,7 @@ public final class UnreadableEntryException extends TxnException {
         this.gid = gid;
     }
 
-    /** The transaction's global id. */
+    /** The transaction's global ID. */
     public String gid() {
         return gid;
     }

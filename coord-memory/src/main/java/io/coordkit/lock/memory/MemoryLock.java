@@ -134,8 +134,8 @@ final class MemoryLock {
     }
 
     /**
-     * Marks the lock as released by force, so that all further renewals by the holder are refused with this reason.
-     * Returns false if the request with this id does not have the lock.
+     * Marks the lock as released by force, so that all further renewals by the holder are rejected with this reason.
+     * Returns false if the request with this ID does not have the lock.
      */
     boolean revoke(String id, String reason) {
         return holder(id)
@@ -146,7 +146,7 @@ final class MemoryLock {
                 .orElse(false);
     }
 
-    /** Takes the lock away from the request with this id. Returns false if that request does not have the lock. */
+    /** Takes the lock away from the request with this ID. Returns false if that request does not have the lock. */
     boolean remove(String id) {
         return holder(id).map(holder -> queue.remove(holder.getKey()) != null).orElse(false);
     }

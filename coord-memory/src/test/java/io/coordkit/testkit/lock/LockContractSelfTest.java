@@ -62,7 +62,7 @@ class LockContractSelfTest {
         assertThat(broken).contains(planted.rule());
         broken.remove(planted.rule());
         broken.removeAll(planted.mayShowIn());
-        // In parallel, tests can delay each other until TTLs expire. So rules that failed unexpectedly are repeated
+        // In parallel, tests can delay each other until TTLs expire. So rules that failed unexpectedly are retried
         // alone.
         if (!broken.isEmpty()) {
             Set<String> suspects = Set.copyOf(broken);

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.util.List;
 import java.util.function.Consumer;
 
-/** Invalid tags for ids. Every id generator and every id store must refuse them. */
+/** Invalid tags for IDs. Every ID generator and every ID store must reject them. */
 final class BadTags {
     private static final List<String> ALL =
             List.of("", "t".repeat(129), " order", "order ", "order\t", "or\u0000der", "or\nder");

@@ -10,8 +10,8 @@ import java.util.ServiceLoader;
 import java.util.UUID;
 
 /**
- * Tests an id generator that is opened from configuration settings, which name its type and its store. It must pass the
- * same rules as every id generator.
+ * Tests an ID generator that is opened from configuration settings, which name its type and its store. It must pass the
+ * same rules as every ID generator.
  */
 public abstract class ConfiguredIdsContract extends IdGeneratorContract {
     private static final String WORKER_STORE = "worker-store";
@@ -33,7 +33,7 @@ public abstract class ConfiguredIdsContract extends IdGeneratorContract {
     }
 
     /**
-     * Settings for snowflake ids whose worker numbers come from the given store. The window and the maximum wait are
+     * Settings for snowflake IDs whose worker IDs come from the given store. The window and the maximum wait are
      * long, to allow for a busy machine.
      */
     protected static Map<String, String> workersFrom(String store) {

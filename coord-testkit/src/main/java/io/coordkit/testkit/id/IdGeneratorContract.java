@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * The tests that every id generator must pass. The rules are described in {@code docs/contributors/contract.md}. To
+ * The tests that every ID generator must pass. The rules are described in {@code docs/contributors/contract.md}. To
  * test a generator, extend this class and implement {@link #open}.
  */
 @Tag("contract")
@@ -42,9 +42,9 @@ public abstract class IdGeneratorContract {
     }
 
     /**
-     * Creates a test with the given tag. Some generators must wait before they can use a new worker number. For those,
-     * pass the same tag in all tests. Each test then reuses the number that the previous test has released, without a
-     * wait.
+     * Creates a test with the given tag. Some generators must wait before they can use a new worker ID. For those,
+     * pass the same tag in all tests. Each test then reuses the worker ID that the previous test has released, without
+     * a wait.
      */
     protected IdGeneratorContract(String tag) {
         this.tag = tag;
@@ -54,7 +54,7 @@ public abstract class IdGeneratorContract {
     protected abstract IdGenerator open(String tag);
 
     /**
-     * The order of ids that the generator promises; strict by default. A rule about the order is checked only if the
+     * The order of IDs that the generator promises; strict by default. A rule about the order is checked only if the
      * generator promises that order.
      */
     protected IdOrder order() {
@@ -215,7 +215,7 @@ public abstract class IdGeneratorContract {
         }
     }
 
-    /** The ids that occur more than once. */
+    /** The IDs that occur more than once. */
     private static List<Long> duplicates(List<long[]> all) {
         long[] sorted = all.stream().flatMapToLong(Arrays::stream).sorted().toArray();
         return LongStream.range(1, sorted.length)

@@ -1,10 +1,10 @@
 package io.coordkit.testkit.id;
 
-/** The order of ids that a generator promises. {@link IdGeneratorContract} checks it. */
+/** The order of IDs that a generator promises. {@link IdGeneratorContract} checks it. */
 public enum IdOrder {
-    /** If an id is requested after another id was received, the later id is greater. This applies across threads. */
+    /** If an ID is requested after another ID was received, the later ID is greater. This applies across threads. */
     STRICT,
-    /** Each thread receives ascending ids. */
+    /** Each thread receives ascending IDs. */
     IN_EACH_THREAD,
     /** No order is promised. */
     NONE

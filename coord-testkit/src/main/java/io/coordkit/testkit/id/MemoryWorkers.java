@@ -15,7 +15,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the records of worker numbers in memory. A worker number tells the generators of snowflake ids apart. The store
+ * Keeps the records of worker IDs in memory. A worker ID tells the generators of snowflake IDs apart. The store
  * uses the clock that it is given. It is the reference implementation for {@link WorkerLeaseContract}, and simulations
  * of several generators share it.
  *
@@ -62,7 +62,7 @@ public class MemoryWorkers implements WorkerRecords {
 
     /**
      * Returns the record and the state of its owner at the given time. The state says whether the owner counts as
-     * alive, and which is the latest timestamp that the owner's ids may contain.
+     * alive, and which is the latest timestamp that the owner's IDs may contain.
      */
     protected Entry entry(int worker, WorkerRecord record, Instant now) {
         boolean taken = !record.owner().equals(WorkerRecord.NOBODY) && !now.isAfter(record.reservedUntil());
@@ -86,7 +86,7 @@ public class MemoryWorkers implements WorkerRecords {
         return records(tag).replace(worker, expected, next);
     }
 
-    /** Deletes the record of a worker number, as if the store had lost it. */
+    /** Deletes the record of a worker ID, as if the store had lost it. */
     public void forget(String tag, int worker) {
         records(tag).remove(worker);
     }

@@ -53,16 +53,16 @@ public abstract class RangeAllocatorContract {
     /** Kills the store, and restarts it with the data that has survived. */
     protected abstract void crash();
 
-    /** Whether the store can refuse a password when it is opened. If it cannot, rule I45 counts as not promised. */
+    /** Whether the store can reject a password when it is opened. If it cannot, rule I45 counts as not promised. */
     protected boolean refusesPasswords() {
         return true;
     }
 
     /**
-     * Opens a store of the kind under test with a wrong password, which the store must refuse. Rule I45 is skipped if a
+     * Opens a store of the kind under test with a wrong password, which the store must reject. Rule I45 is skipped if a
      * test overrides neither this method nor {@link #refusesPasswords}.
      *
-     * @throws io.coordkit.ConfigurationException when the store refuses the password
+     * @throws io.coordkit.ConfigurationException when the store rejects the password
      */
     protected RangeAllocator openWith(String wrongPassword) {
         return Assumptions.abort("The test does not say how to open this store with a password");
@@ -242,11 +242,11 @@ public abstract class RangeAllocatorContract {
         for (long wanted = Long.MAX_VALUE / 2; wanted > 0; wanted /= 2) {
             takeUnlessUsedUp(allocator, wanted).ifPresent(ranges::add);
         }
-        // Each range was half as large as the one before, so fewer than a hundred ids are left.
+        // Each range was half as large as the one before, so fewer than a hundred IDs are left.
         IntStream.range(0, 100).forEach(i -> takeUnlessUsedUp(allocator, 0).ifPresent(ranges::add));
 
         assertDisjoint(ranges);
-        boolean sized = ranges.get(0).size() >= Long.MAX_VALUE / 2; // otherwise I40 has failed, and ids are left
+        boolean sized = ranges.get(0).size() >= Long.MAX_VALUE / 2; // otherwise I40 has failed, and IDs are left
         assertThat(sized ? takeUnlessUsedUp(allocator(), 0) : Optional.empty()).isEmpty();
     }
 

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * Tests a source that leases worker numbers from a store. A worker number tells the generators of snowflake ids apart.
+ * Tests a source that leases worker IDs from a store. A worker ID tells the generators of snowflake IDs apart.
  * The rules are described in {@code docs/contributors/contract.md}. To test a source, extend this class.
  *
  * <p>All checks use the store's clock. So on a slow machine a test takes longer, but its result is still correct.
@@ -51,11 +51,11 @@ public abstract class WorkerLeaseContract {
     /** Opens a new source on the store under test, as another process would. All sources must use the same store. */
     protected abstract WorkerLeaseSource open();
 
-    /** Deletes the record of a worker number, as if the store had lost it. */
+    /** Deletes the record of a worker ID, as if the store had lost it. */
     protected abstract void forget(String tag, int worker) throws Exception;
 
     /**
-     * How far ahead of the store's clock the owner of a worker number reserves timestamps for its ids. Override this
+     * How far ahead of the store's clock the owner of a worker ID reserves timestamps for its IDs. Override this
      * method if the store needs a longer window.
      */
     protected Duration window() {
@@ -67,16 +67,16 @@ public abstract class WorkerLeaseContract {
         Thread.sleep(time.toMillis());
     }
 
-    /** Whether the store can refuse a password when it is opened. If it cannot, rule I46 counts as not promised. */
+    /** Whether the store can reject a password when it is opened. If it cannot, rule I46 counts as not promised. */
     protected boolean refusesPasswords() {
         return true;
     }
 
     /**
-     * Opens a store of the kind under test with a wrong password, which the store must refuse. Rule I46 is skipped if a
+     * Opens a store of the kind under test with a wrong password, which the store must reject. Rule I46 is skipped if a
      * test overrides neither this method nor {@link #refusesPasswords}.
      *
-     * @throws io.coordkit.ConfigurationException when the store refuses the password
+     * @throws io.coordkit.ConfigurationException when the store rejects the password
      */
     protected WorkerLeaseSource openWith(String wrongPassword) {
         return Assumptions.abort("The test does not say how to open this store with a password");
@@ -150,8 +150,8 @@ public abstract class WorkerLeaseContract {
     }
 
     /**
-     * Renews the lease until the given time has passed by the store's clock. Returns whether another source was refused
-     * the worker number during all this time.
+     * Renews the lease until the given time has passed by the store's clock. Returns whether another source was denied
+     * the worker ID during all this time.
      */
     private boolean refusedUntil(WorkerLeaseSource other, Instant time, WorkerLease lease, WorkerWindow renewed)
             throws Exception {
@@ -327,7 +327,7 @@ public abstract class WorkerLeaseContract {
         }
     }
 
-    /** Leases worker number 0, which is the only one. */
+    /** Leases worker ID 0, which is the only one. */
     private WorkerLease acquireOnly(WorkerLeaseSource source) {
         return source.acquire(tag, 1, window());
     }
@@ -340,7 +340,7 @@ public abstract class WorkerLeaseContract {
         }
     }
 
-    /** Waits until worker number 0, the only one, is free, and leases it. */
+    /** Waits until worker ID 0, the only one, is free, and leases it. */
     private WorkerLease awaitOnly(WorkerLeaseSource source) throws InterruptedException {
         for (int i = 0; i < MAX_STEPS; i++) {
             Optional<WorkerLease> lease = tryOnly(source);

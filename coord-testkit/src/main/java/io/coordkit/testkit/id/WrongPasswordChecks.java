@@ -11,7 +11,7 @@ import java.util.UUID;
 import java.util.function.Consumer;
 import org.opentest4j.TestAbortedException;
 
-/** Checks how id stores report a wrong password. */
+/** Checks how ID stores report a wrong password. */
 final class WrongPasswordChecks {
     private WrongPasswordChecks() {}
 

@@ -10,7 +10,7 @@ import java.util.Properties;
 import java.util.stream.Stream;
 
 /**
- * Runs the statements with which the kit prepares or checks a database. Their connections have a time limit, because
+ * Runs the statements with which the kit prepares or checks a database. Their connections have a timeout, because
  * JUnit cannot interrupt a thread that reads from a socket. Thread-safe.
  */
 public final class SetUpSql {

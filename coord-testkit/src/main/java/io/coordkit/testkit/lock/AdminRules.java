@@ -37,7 +37,7 @@ abstract class AdminRules extends SemaphoreRules {
 
     /**
      * Returns whether the backend has no admin functions. If it has none, checks that {@code LockClient.admin} is
-     * refused, and records the rule as not promised.
+     * rejected, and records the rule as not promised.
      */
     boolean hasNoAdmin(String rule) {
         LockBackend backend = backend();

@@ -28,7 +28,7 @@ import java.util.concurrent.TimeUnit;
  */
 abstract class LeaseRules extends ReadWriteAdminRules {
 
-    /** Returns whether the backend has no leases. If it has none, checks that they are refused for this reason. */
+    /** Returns whether the backend has no leases. If it has none, checks that they are rejected for this reason. */
     boolean hasNoLeases(String rule) throws InterruptedException {
         try {
             client(LONG_TTL)

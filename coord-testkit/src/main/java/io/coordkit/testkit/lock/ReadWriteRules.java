@@ -75,7 +75,7 @@ abstract class ReadWriteRules extends MultiLockAndLeaderRules {
         void run(ReadWriteClient mine, ReadWriteClient other) throws Exception;
     }
 
-    /** Runs the test if the backend promises read-write locks. Otherwise checks that the backend refuses them. */
+    /** Runs the test if the backend promises read-write locks. Otherwise checks that the backend rejects them. */
     private void withTwoClients(Duration ttl, TwoClients body) throws Exception {
         ReadWriteClient mine = new ReadWriteClient(ttl);
         LockGuarantees guarantees = mine.client.guarantees();

@@ -63,7 +63,7 @@ public abstract class RedisSecurityCases {
      */
     protected abstract String uri(boolean tls, String credentials);
 
-    /** The server addresses that the message must contain when a client is refused. */
+    /** The server addresses that the message must contain when a client is rejected. */
     protected abstract List<String> addresses();
 
     /** Additional settings of the lock client. */
@@ -85,7 +85,7 @@ public abstract class RedisSecurityCases {
         return all;
     }
 
-    /** Checks that the client is refused with the given reason, and that the message contains no password. */
+    /** Checks that the client is rejected with the given reason, and that the message contains no password. */
     protected final void assertRefused(ThrowingCallable connect, String reason) {
         long start = System.nanoTime();
         assertThatThrownBy(connect)

@@ -83,7 +83,7 @@ public abstract class OutboxFixture {
         threads.shutdownNow();
     }
 
-    /** Opens an outbox that polls and repeats quickly, and whose leases do not end. */
+    /** Opens an outbox that polls and retries quickly, and whose leases do not end. */
     final Outbox outbox(String... keysAndValues) {
         return outbox(database(), keysAndValues);
     }
@@ -116,7 +116,7 @@ public abstract class OutboxFixture {
         return outbox.send(connection, name, key, Codec.text(), text);
     }
 
-    /** Commits messages in one transaction, and returns the id of the first. */
+    /** Commits messages in one transaction, and returns the ID of the first. */
     final String commit(Outbox outbox, @Nullable String key, String... texts) throws SQLException {
         return outbox.inTransaction(connection -> {
             List<String> ids = new ArrayList<>();

@@ -30,13 +30,13 @@ import org.junit.jupiter.api.BeforeEach;
 
 /**
  * The base class of {@link SagaContract}, with the methods by which a test supplies its database and its saga engine.
- * Each test has definitions, ids and a participant of its own.
+ * Each test has definitions, IDs and a participant of its own.
  */
 public abstract class SagaFixture {
-    /** How long a test gives something that must not happen. It is several times the interval of polls and repeats. */
+    /** How long a test gives something that must not happen. It is several times the interval of polls and retries. */
     private static final Duration MOMENT = Duration.ofMillis(300);
 
-    /** The name of this test's definitions and participant, and the id of its first saga. */
+    /** The name of this test's definitions and participant, and the ID of its first saga. */
     final String id = "t" + UUID.randomUUID().toString().replace("-", "");
 
     private final List<Sagas> processes = new ArrayList<>();
@@ -90,7 +90,7 @@ public abstract class SagaFixture {
         processes.forEach(Sagas::close);
     }
 
-    /** Opens an engine as another process would. It polls and repeats quickly, and its lease does not end. */
+    /** Opens an engine as another process would. It polls and retries quickly, and its lease does not end. */
     final Sagas process(Saga<?> saga, String... keysAndValues) {
         return process(new DatabaseLink(), saga, keysAndValues);
     }

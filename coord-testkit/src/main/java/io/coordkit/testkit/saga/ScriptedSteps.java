@@ -40,7 +40,7 @@ final class ScriptedSteps implements SagaEndpoint {
 
     private static final Duration MEMORY = Duration.ofDays(1);
 
-    /** The kinds of steps. The last two are calls to outside services. */
+    /** The kinds of steps. The last two are calls to external services. */
     enum Kind {
         LOCAL,
         REMOTE,
@@ -51,7 +51,7 @@ final class ScriptedSteps implements SagaEndpoint {
     /** All calls that have begun, in their order. */
     final List<String> calls = new CopyOnWriteArrayList<>();
 
-    /** The result that each compensation of a local, outside or signal step has got, by the name of the step. */
+    /** The result that each compensation of a local, external or signal step has got, by the name of the step. */
     final Map<String, String> undone = new ConcurrentHashMap<>();
 
     final List<SagaCall> remoteActions = new CopyOnWriteArrayList<>();
@@ -136,7 +136,7 @@ final class ScriptedSteps implements SagaEndpoint {
     }
 
     /**
-     * Returns the calls in their order, each with its repeats as one entry. In awkward surroundings, a local step may
+     * Returns the calls in their order, each with its retries as one entry. In awkward surroundings, a local step may
      * run again at any time: after a serialization failure, or if its connection was read-only.
      */
     List<String> order() {

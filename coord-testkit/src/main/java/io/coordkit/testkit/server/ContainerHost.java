@@ -196,7 +196,7 @@ final class ContainerHost implements ServerHost {
         docker.unpauseContainerCmd(id()).exec();
     }
 
-    /** The container's id in Docker. */
+    /** The container's ID in Docker. */
     String id() {
         if (container == null) {
             throw new IllegalStateException(kind.title() + " has no container");

@@ -28,7 +28,7 @@ public final class Deadlock implements AutoCloseable {
     /** The number by which the database knows the own connection. */
     private final long number;
 
-    /** Ends when the own transaction has got the victim's row. Has the exception if the database refused it. */
+    /** Ends when the own transaction has got the victim's row. Has the exception if the database rejected it. */
     private CompletableFuture<Optional<SQLException>> waiting = CompletableFuture.completedFuture(Optional.empty());
 
     /**

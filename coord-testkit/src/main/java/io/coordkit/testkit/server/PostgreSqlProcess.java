@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 final class PostgreSqlProcess extends ProcessHost {
     /** Debian installs each version in a directory of its own, and does not put it on the PATH. */
     private static final Path DEBIAN_VERSIONS = Path.of("/usr/lib/postgresql");
-    /** The line of {@code postmaster.pid} with the key and the id of the server's shared memory. */
+    /** The line of {@code postmaster.pid} with the key and the ID of the server's shared memory. */
     private static final int SHARED_MEMORY_LINE = 6;
 
     private final Path directory;

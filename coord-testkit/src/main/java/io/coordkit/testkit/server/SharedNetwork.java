@@ -94,7 +94,7 @@ final class SharedNetwork {
                         .toList());
     }
 
-    /** Uses the existing Docker network with the given id. */
+    /** Uses the existing Docker network with the given ID. */
     static SharedNetwork existing(String id) {
         return new SharedNetwork(id, ANYWHERE, null);
     }

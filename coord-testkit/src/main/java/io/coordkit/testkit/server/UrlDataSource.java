@@ -39,7 +39,7 @@ public record UrlDataSource(String jdbcUrl) implements DataSource {
         return 0;
     }
 
-    /** Does nothing. Set time limits in the URL. */
+    /** Does nothing. Set timeouts in the URL. */
     @Override
     public void setLoginTimeout(int seconds) {}
 

@@ -97,7 +97,7 @@ final class LastUser {
         try {
             SchemaAccount.execute(connection, "SELECT missing FROM " + table);
         } catch (SQLException expected) {
-            // PostgreSQL now refuses all statements until the rollback.
+            // PostgreSQL now rejects all statements until the rollback.
         }
     }
 }

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /**
  * The tests that every transaction coordinator must pass. The rules are described in
  * {@code docs/contributors/contract.md}. To test a coordinator, extend this class. Each superclass tests the rules
- * about one subject. This class tests inquiries by participants and actions by operators. Transaction logs and
+ * about one subject. This class tests outcome queries by participants and actions by operators. Transaction logs and
  * participants have contracts of their own.
  */
 @Tag("contract")
@@ -43,7 +43,7 @@ public abstract class CoordinatorContract extends RunOnceRules {
             if (call.operation() == TRY) {
                 origins.add(call.origin());
                 InquiryReply reply = ask(tcc, gid, call.branch(), call.origin());
-                // If the log is slow, the call is repeated, and this answer may come after the decision.
+                // If the log is slow, the call is retried, and this answer may come after the decision.
                 if (log.status(gid).isEmpty()) {
                     early.add(reply);
                 }

@@ -54,7 +54,7 @@ abstract class CoordinatorFixture {
 
     /**
      * Opens a coordinator with the given name, as another process would. If it has not renewed its lease for the time
-     * {@code lease}, other coordinators may take over its transactions. The coordinator should repeat a failed call
+     * {@code lease}, other coordinators may take over its transactions. The coordinator should retry a failed call
      * after 20 to 200 ms. It should wait about one second for the answer to a call, and give up a branch after 20 calls.
      */
     protected abstract Tcc openCoordinator(
@@ -123,7 +123,7 @@ abstract class CoordinatorFixture {
 
     /**
      * Runs a transaction on a coordinator with a short lease. On a slow machine, the lease may have expired. The
-     * transaction is then refused before it begins, so it is run again.
+     * transaction is then rejected before it begins, so it is run again.
      */
     Outcome<String> runWithLease(Tcc tcc, String id, String... participants) throws InterruptedException {
         long end = System.nanoTime() + patience().toNanos();

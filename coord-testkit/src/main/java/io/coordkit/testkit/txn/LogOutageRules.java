@@ -48,7 +48,7 @@ abstract class LogOutageRules extends TakeoverRules {
     }
 
     /**
-     * Runs a new transaction. Returns whether the transaction was refused because the log is unavailable.
+     * Runs a new transaction. Returns whether the transaction was rejected because the log is unavailable.
      *
      * @param unknown if the outcome is unknown, the gid of the transaction is added to this list
      */

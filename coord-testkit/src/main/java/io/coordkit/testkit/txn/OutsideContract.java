@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
- * The tests that a participant must pass if it calls an outside service, in addition to {@link ParticipantContract}.
+ * The tests that a participant must pass if it calls an external service, in addition to {@link ParticipantContract}.
  * Each rule runs with both kinds of {@link PaymentService}. The rules are described in
  * {@code docs/contributors/contract.md}.
  */

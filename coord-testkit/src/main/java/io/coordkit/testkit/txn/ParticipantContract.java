@@ -111,7 +111,7 @@ public abstract class ParticipantContract extends ResultRules {
         call(gid, "cancelled", CANCEL, 1, "payload");
         call(gid, "never-tried", CANCEL, 1, "payload");
         call(gid, "later", TRY, 1, "payload");
-        // After two inquiries, all those that were sent before the branches were completed have arrived.
+        // After two outcome queries, all those that were sent before the branches were completed have arrived.
         await("the participant has asked twice about the later branch", () -> inquiries("later") >= 2);
         long seen = inquiries("later");
         List<Long> before = ended.stream().map(this::inquiries).toList();
@@ -138,7 +138,7 @@ public abstract class ParticipantContract extends ResultRules {
         try {
             assertThat(call(operation)).isNotEqualTo(done());
         } catch (ExecutionException e) {
-            // No answer is also correct, since the coordinator repeats the call.
+            // No answer is also correct, since the coordinator retries the call.
         } finally {
             earlyCommit = EarlyCommit.NONE;
             assumeTrue(earlyCommitIsAsked, "the business code does not call mustCommitEarly()");
@@ -172,7 +172,7 @@ public abstract class ParticipantContract extends ResultRules {
         }
         callWithEarlyCommit(TRY, EarlyCommit.PROCEDURE);
         int effects = effects(gid, "1", TRY);
-        if (effects == 0) { // the database has refused the commit, as PostgreSQL does
+        if (effects == 0) { // the database has rejected the commit, as PostgreSQL does
             assertThat(call(TRY)).isEqualTo(done());
             assertEffects("1", 1, 0, 0);
             return;

@@ -55,7 +55,7 @@ abstract class ParticipantFixture {
     static final int ROUNDS = TestSize.of(12, 30);
 
     final String gid = "Contract-" + UUID.randomUUID();
-    /** The answers to the participant's inquiries, by the id of the branch. */
+    /** The answers to the participant's outcome queries, by the ID of the branch. */
     final Map<String, InquiryReply> outcomes = new ConcurrentHashMap<>();
 
     final Queue<Inquiry> inquiries = new ConcurrentLinkedQueue<>();
@@ -80,8 +80,8 @@ abstract class ParticipantFixture {
     /**
      * Opens the participant, and returns the endpoint that its coordinator calls.
      *
-     * @param inquiries answers the participant's inquiries about open reservations. The participant must use it for
-     *     transactions from the log with the name {@code home}, and ask when a reservation is about one second old.
+     * @param inquiries answers the participant's outcome queries about open reservations. The participant must use it
+     *     for transactions from the log with the name {@code home}, and ask when a reservation is about one second old.
      */
     protected abstract BranchEndpoint openParticipant(InquiryEndpoint inquiries);
 
@@ -121,7 +121,9 @@ abstract class ParticipantFixture {
         return abort("this test cannot lock a branch");
     }
 
-    /** Override this if the business code calls an outside service. The rules about its transaction then do not apply. */
+    /**
+     * Override this if the business code calls an external service. The rules about its transaction then do not apply.
+     */
     protected boolean stepsRunInTransaction() {
         return true;
     }
@@ -157,7 +159,7 @@ abstract class ParticipantFixture {
     }
 
     /**
-     * Calls the participant. Repeats a call that it has given up after trying for a while, as a coordinator does. On a
+     * Calls the participant. Retries a call that it has given up after trying for a while, as a coordinator does. On a
      * slow machine, a paused thread can keep rows locked for so long.
      */
     BranchReply call(String id, String branch, Operation operation, long epoch, String payload) throws Exception {

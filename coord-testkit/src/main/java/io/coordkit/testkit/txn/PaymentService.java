@@ -47,7 +47,7 @@ public final class PaymentService {
      * Creates a service without payments.
      *
      * @param remembersCancels true if it can cancel by the key of a try, and then refuses that key. False if it repeats
-     *     its answers, also refusals, and can cancel only by the id of an authorisation
+     *     its answers, also refusals, and can cancel only by the ID of an authorisation
      */
     public PaymentService(boolean remembersCancels) {
         this.remembersCancels = remembersCancels;
@@ -69,7 +69,7 @@ public final class PaymentService {
     }
 
     /**
-     * Returns the id of an authorisation.
+     * Returns the ID of an authorisation.
      *
      * @throws RefusedException with the business code {@code declined}
      */
@@ -93,7 +93,7 @@ public final class PaymentService {
         return id;
     }
 
-    /** Takes the money of the authorisation with this id. */
+    /** Takes the money of the authorisation with this ID. */
     public void capture(String key, @Nullable String id) throws Exception {
         send(Operation.CONFIRM, key, String.valueOf(id), () -> {
             if (!open.remove(id) && !captured.contains(id)) {

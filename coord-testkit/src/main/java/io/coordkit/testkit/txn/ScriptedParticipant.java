@@ -72,7 +72,7 @@ final class ScriptedParticipant implements BranchEndpoint {
         return script.apply(call).orElseGet(() -> CompletableFuture.completedStage(answer(call)));
     }
 
-    /** The result of a try is its payload and the id of its branch, as a text. */
+    /** The result of a try is its payload and the ID of its branch, as a text. */
     @Override
     public CompletionStage<TryReply> tryForResult(BranchCall call) {
         String result = new String(call.payload().toByteArray(), UTF_8) + "/" + call.branch();

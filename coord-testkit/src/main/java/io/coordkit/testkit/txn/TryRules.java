@@ -123,7 +123,7 @@ abstract class TryRules extends CoordinatorFixture {
             if (call.operation() != TRY) {
                 checked.incrementAndGet();
                 Optional<TxnState> found = log.status(call.gid()).map(TxnStatus::state);
-                // If the log is slow, the call is repeated, and the transaction may be finished before the log answers.
+                // If the log is slow, the call is retried, and the transaction may be finished before the log answers.
                 if (found.filter(state -> state.isCommit() == (call.operation() == CONFIRM))
                         .isEmpty()) {
                     early.add(call + " while the log has " + found);
@@ -241,7 +241,7 @@ abstract class TryRules extends CoordinatorFixture {
         two.script(call -> {
             if (call.operation() == TRY) {
                 long written = log.calls("decide") + log.calls("finish");
-                // If a call is slow, it is repeated, and the first one may come after the decision.
+                // If a call is slow, it is retried, and the first one may come after the decision.
                 if (log.status(gid).isEmpty()) {
                     decisions.add(written);
                 }

@@ -12,7 +12,7 @@ import io.coordkit.id.spi.WorkerRecords;
 import java.time.Duration;
 import java.time.Instant;
 
-/** A source of worker numbers with one fault outside the store. */
+/** A source of worker IDs with one fault outside the store. */
 final class BrokenLeases implements WorkerLeaseSource {
     private static final Duration SOME_WINDOW = Duration.ofSeconds(1);
 

@@ -10,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import org.jspecify.annotations.Nullable;
 
-/** A store of worker numbers with one fault. */
+/** A store of worker IDs with one fault. */
 final class BrokenWorkers extends MemoryWorkers {
     /** Time for other threads to read a record before it is overwritten. */
     private static final long A_MOMENT_NANOS = 100_000_000;

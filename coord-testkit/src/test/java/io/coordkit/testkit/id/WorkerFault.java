@@ -1,6 +1,6 @@
 package io.coordkit.testkit.id;
 
-/** Faults of a source of worker numbers. Each breaks the rule at the beginning of its name. */
+/** Faults of a source of worker IDs. Each breaks the rule at the beginning of its name. */
 enum WorkerFault {
     NONE,
     I20_WRITES_WITHOUT_COMPARING,

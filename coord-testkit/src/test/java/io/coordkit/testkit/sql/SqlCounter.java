@@ -35,7 +35,7 @@ final class SqlCounter implements AutoCloseable {
             throw new IllegalStateException(e);
         }
         if (pool instanceof HikariDataSource hikari) {
-            hikari.setConnectionTimeout(1_000); // without a spare connection, fail soon
+            hikari.setConnectionTimeout(1_000); // without a reserved connection, fail soon
         }
         String schema =
                 run("CREATE TABLE IF NOT EXISTS counter (id INT PRIMARY KEY, n INT)", "SELECT current_schema()");

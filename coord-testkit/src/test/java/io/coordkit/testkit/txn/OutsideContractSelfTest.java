@@ -13,7 +13,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Each fault makes its own rule about outside calls fail. Without a fault, all rules pass. */
+/** Each fault makes its own rule about external calls fail. Without a fault, all rules pass. */
 class OutsideContractSelfTest {
     private static ToyOutside.Fault fault = ToyOutside.Fault.NONE;
 

@@ -16,8 +16,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Fetches id ranges from the store in the background, one at a time. If the store refuses a call or does not answer,
- * the call is repeated with growing pauses. After any other exception, which means a defect in the allocator, fetching
+ * Fetches ID ranges from the store in the background, one at a time. If the store rejects a call or does not answer,
+ * the call is retried with growing pauses. After any other exception, which means a defect in the allocator, fetching
  * stops until the next {@link #start}.
  *
  * <p>All methods require that the caller holds the lock, which belongs to {@link SegmentSupply}. The background task
@@ -39,7 +39,7 @@ final class BackgroundFetch {
     private @Nullable RuntimeException failure;
     private @Nullable ScheduledFuture<?> scheduled;
     private int failures;
-    /** True while a fetch is running or scheduled, including the pauses between repeated calls. */
+    /** True while a fetch is running or scheduled, including the pauses between retried calls. */
     private boolean active;
     /** True while the store is being called. */
     private boolean calling;
@@ -48,7 +48,7 @@ final class BackgroundFetch {
 
     /**
      * @param changed signalled after each call to the allocator
-     * @param wanted returns the number of ids to request
+     * @param wanted returns the number of IDs to request
      * @param onFetched receives each fetched range; called with the lock held
      * @param onLoss runs if the store has lost writes; called without the lock
      */

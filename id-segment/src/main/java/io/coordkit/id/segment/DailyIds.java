@@ -16,8 +16,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Issues ids that consist of the date and a counter, which starts again each day. In the store, each day has its own
- * tag (the name of a sequence of ids). The first ids of the next day are fetched before midnight. Thread-safe.
+ * Issues IDs that consist of the date and a counter, which starts again each day. In the store, each day has its own
+ * tag (the name of a sequence of IDs). The first IDs of the next day are fetched before midnight. Thread-safe.
  */
 final class DailyIds implements IdGenerator, IdView.Source {
     private static final Duration MIN_LEAD = Duration.ofSeconds(10);
@@ -71,7 +71,7 @@ final class DailyIds implements IdGenerator, IdView.Source {
         return new DailyIds(tag, zone, digits, clock, lead, open, fetchExecutor, onClose);
     }
 
-    /** @param prefix the date, multiplied so that it forms the high decimal digits of each id */
+    /** @param prefix the date, multiplied so that it forms the high decimal digits of each ID */
     private record Day(LocalDate date, long prepareNextAt, long endsAt, long prefix, PrefetchedIds ids) {}
 
     private Day day(LocalDate date) {
@@ -147,7 +147,7 @@ final class DailyIds implements IdGenerator, IdView.Source {
         }
     }
 
-    /** Closes the generator of one day in the background, because it calls the store to return its unused ids. */
+    /** Closes the generator of one day in the background, because it calls the store to return its unused IDs. */
     private void closeInBackground(@Nullable Day day) {
         if (day != null && !fetchExecutor.run(day.ids::close, 0)) {
             day.ids.close();
@@ -159,7 +159,7 @@ final class DailyIds implements IdGenerator, IdView.Source {
         return tag + ":" + DateTimeFormatter.BASIC_ISO_DATE.format(date);
     }
 
-    /** Shows the day of the last id, because the change to the next day would fetch a range. */
+    /** Shows the day of the last ID, because the change to the next day would fetch a range. */
     @Override
     public IdView view() {
         return new DailyView(tag, counterLimit, () -> current.ids.view(), () -> {});

@@ -5,10 +5,10 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A range of ids that threads use up together. The value of this {@link AtomicLong} is the number of claimed ids. It
+ * A range of IDs that threads use up together. The value of this {@link AtomicLong} is the number of claimed IDs. It
  * never decreases and can exceed the size of the range. Thread-safe.
  *
- * <p>The class extends {@link AtomicLong} because a field of that type would cost one more memory access per id, about
+ * <p>The class extends {@link AtomicLong} because a field of that type would cost one more memory access per ID, about
  * a tenth of the total time.
  */
 final class Segment extends AtomicLong {
@@ -19,7 +19,7 @@ final class Segment extends AtomicLong {
     private final long first;
     private final long size;
     /**
-     * While the number of claimed ids is at most this value, no caller needs to check whether enough ids are left. The
+     * While the number of claimed IDs is at most this value, no caller needs to check whether enough IDs are left. The
      * value is first half the size of the range, then the whole size. Threads read it without synchronization, because
      * an old value only causes an additional check.
      */
@@ -31,7 +31,7 @@ final class Segment extends AtomicLong {
         checkedUntil = size / 2;
     }
 
-    /** Returns a segment without ids. */
+    /** Returns a segment without IDs. */
     static Segment empty() {
         return new Segment(0, 0);
     }
@@ -42,14 +42,14 @@ final class Segment extends AtomicLong {
 
     /**
      * Claims the next {@code count} positions in the range and returns the first one. Positions are counted from 0. A
-     * position has an id only if it is less than {@link #size}.
+     * position has an ID only if it is less than {@link #size}.
      */
     long claim(int count) {
         return getAndAdd(count);
     }
 
     /**
-     * Whether a caller that has claimed all positions before {@code end} can skip the check whether enough ids are
+     * Whether a caller that has claimed all positions before {@code end} can skip the check whether enough IDs are
      * left.
      */
     boolean needsNoCheck(long end) {
@@ -58,7 +58,7 @@ final class Segment extends AtomicLong {
 
     /**
      * Returns true for the first caller after half of the range has been claimed. This caller must check whether more
-     * ids have to be fetched. If several threads call this method at the same time, more than one can get true, which
+     * IDs have to be fetched. If several threads call this method at the same time, more than one can get true, which
      * only causes additional checks.
      */
     boolean isFirstPastMiddle() {
@@ -83,7 +83,7 @@ final class Segment extends AtomicLong {
         return Math.min(get(), size);
     }
 
-    /** Claims all remaining ids and returns them. Empty if there are none. */
+    /** Claims all remaining IDs and returns them. Empty if there are none. */
     Optional<IdRange> drain() {
         long offset = getAndSet(MAX_SIZE);
         return offset < size ? Optional.of(new IdRange(first + offset, first + size)) : Optional.empty();

@@ -10,32 +10,32 @@ import io.coordkit.observe.CoordObserver;
 import java.util.function.LongSupplier;
 
 /**
- * Issues small ids with few gaps. A {@link RangeAllocator} reserves ranges of ids in a store, and this generator issues
- * the ids of these ranges one by one. Each generator has one tag, which is the name of its sequence of ids. For many
+ * Issues small IDs with few gaps. A {@link RangeAllocator} reserves ranges of IDs in a store, and this generator issues
+ * the IDs of these ranges one by one. Each generator has one tag, which is the name of its sequence of IDs. For many
  * tags see {@link Segments}.
  *
  * <p>{@code docs/reference/settings.md} lists the settings of generators of type {@code segment}.
  *
- * <p><b>Promised:</b> ids never repeat across all processes that use one store. In
- * {@linkplain SegmentMode#STRICT strict} mode, ids ascend strictly in the order of this generator's calls. So strict
- * mode refuses an allocator that can return a lower range after a higher one, for example one that uses several
- * databases. In {@linkplain SegmentMode#STRIPED striped} mode, ids ascend within each thread if the allocator's ranges
+ * <p><b>Promised:</b> IDs never repeat across all processes that use one store. In
+ * {@linkplain SegmentMode#STRICT strict} mode, IDs ascend strictly in the order of this generator's calls. So strict
+ * mode rejects an allocator that can return a lower range after a higher one, for example one that uses several
+ * databases. In {@linkplain SegmentMode#STRIPED striped} mode, IDs ascend within each thread if the allocator's ranges
  * ascend.
  *
- * <p><b>Not promised:</b> ids of different processes are in no order, because each process has its own ranges. There
- * can also be gaps. A generator that closes returns its unused ids to the store, which accepts them only if no later
- * range was allocated. If a process dies, its unused ids are never issued.
+ * <p><b>Not promised:</b> IDs of different processes are in no order, because each process has its own ranges. There
+ * can also be gaps. A generator that closes returns its unused IDs to the store, which accepts them only if no later
+ * range was allocated. If a process dies, its unused IDs are never issued.
  *
  * <p>IDs can repeat if the store loses writes, as in a failover to an asynchronous replica. A generator that sees its
  * counter go back logs an error, drops its fetched IDs, and skips ahead. Other generators may notice nothing.
  *
- * <p><b>How.</b> In strict mode, each id costs one atomic addition. In striped mode, a thread needs one atomic addition
- * to take many ids of a range for itself. At the middle and the end of a range, the generator measures how fast ids are
- * used. If the remaining ids last for less than {@link SegmentOptions#runway}, a background task fetches another range.
- * This task repeats failed calls with growing pauses. Callers wait only when all fetched ids are used up, and for at
+ * <p><b>How.</b> In strict mode, each ID costs one atomic addition. In striped mode, a thread needs one atomic addition
+ * to take many IDs of a range for itself. At the middle and the end of a range, the generator measures how fast IDs are
+ * used. If the remaining IDs last for less than {@link SegmentOptions#runway}, a background task fetches another range.
+ * This task retries failed calls with growing pauses. Callers wait only when all fetched IDs are used up, and for at
  * most {@link SegmentOptions#patience}. To keep the order, the generator uses up one range before it begins the next.
  *
- * <p>The idea to fetch ranges ahead of time is from Meituan's Leaf (2017). The idea to fetch further ahead when ids are
+ * <p>The idea to fetch ranges ahead of time is from Meituan's Leaf (2017). The idea to fetch further ahead when IDs are
  * used faster is from CosId.
  *
  * <p>Thread-safe.
@@ -64,9 +64,9 @@ public final class SegmentIds implements PrefetchedIds {
     }
 
     /**
-     * Opens a generator. It fetches its first range of ids when the first id is requested.
+     * Opens a generator. It fetches its first range of IDs when the first ID is requested.
      *
-     * @param allocator reserves ranges of ids in the store; the caller closes it after the generator
+     * @param allocator reserves ranges of IDs in the store; the caller closes it after the generator
      * @throws IllegalArgumentException if the tag is malformed
      * @throws ConfigurationException if the mode is strict and the allocator's ranges do not ascend
      */

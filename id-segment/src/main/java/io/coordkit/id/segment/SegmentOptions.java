@@ -5,18 +5,18 @@ import io.coordkit.config.internal.SegmentSetting;
 import java.time.Duration;
 
 /**
- * How a {@link SegmentIds} generator fetches ranges of ids from the store, and how threads share these ids. Immutable.
+ * How a {@link SegmentIds} generator fetches ranges of IDs from the store, and how threads share these IDs. Immutable.
  *
- * <p>Defaults: {@code mode} strict, {@code runway} 1 min, {@code maxStep} 1,000,000 ids, {@code patience} 10 s.
+ * <p>Defaults: {@code mode} strict, {@code runway} 1 min, {@code maxStep} 1,000,000 IDs, {@code patience} 10 s.
  *
- * @param mode how the threads of a process share the fetched ids
- * @param runway how far ahead ids are fetched, as a time; 0 to 1 day. The generator tries to have enough ids for this
+ * @param mode how the threads of a process share the fetched IDs
+ * @param runway how far ahead IDs are fetched, as a time; 0 to 1 day. The generator tries to have enough IDs for this
  *     time at the recent rate of use. So the store can be down for about this long before callers have to wait. However
- *     fast ids are used, at most {@value SegmentSupply#MAX_AHEAD} ranges are kept in addition to the current one. If
- *     {@code maxStep} is 1 and each range has only one id, one range is kept
- * @param maxStep the greatest number of ids to request in one call to the store, 1 to 1,000,000,000. The generator
- *     requests fewer if ids are used slowly. The store may return more if its own step is greater
- * @param patience the maximum wait when no fetched ids are left, 1 ms to 1 h. After this time, the caller gets an
+ *     fast IDs are used, at most {@value SegmentSupply#MAX_AHEAD} ranges are kept in addition to the current one. If
+ *     {@code maxStep} is 1 and each range has only one ID, one range is kept
+ * @param maxStep the greatest number of IDs to request in one call to the store, 1 to 1,000,000,000. The generator
+ *     requests fewer if IDs are used slowly. The store may return more if its own step is greater
+ * @param patience the maximum wait when no fetched IDs are left, 1 ms to 1 h. After this time, the caller gets an
  *     exception
  */
 public record SegmentOptions(SegmentMode mode, Duration runway, int maxStep, Duration patience) {

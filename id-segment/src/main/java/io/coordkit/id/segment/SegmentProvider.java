@@ -105,8 +105,8 @@ public final class SegmentProvider implements IdGeneratorProvider, IdViews.Provi
     }
 
     /**
-     * Returns default settings of the store for ids that start again each day. With these, one call to the store gets
-     * only a small part of a day's ids, so that other processes get some too.
+     * Returns default settings of the store for IDs that start again each day. With these, one call to the store gets
+     * only a small part of a day's IDs, so that other processes get some too.
      */
     private static Map<String, String> sizesOfADay(int digits) {
         String share = Integer.toString(Segments.shareOfADay(digits));

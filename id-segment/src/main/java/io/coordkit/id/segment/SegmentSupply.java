@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the fetched ranges of ids, called segments, and issues the ids of the oldest one. {@link BackgroundFetch}
+ * Keeps the fetched ranges of IDs, called segments, and issues the IDs of the oldest one. {@link BackgroundFetch}
  * fetches new segments.
  *
  * <p>Most calls need no lock. A caller takes the lock only at the middle and at the end of a segment. The lock is never
@@ -85,12 +85,12 @@ final class SegmentSupply {
         return current;
     }
 
-    /** The time until which a call that begins now may wait for ids, as a value of the ticker. */
+    /** The time until which a call that begins now may wait for IDs, as a value of the ticker. */
     long deadline() {
         return ticker.getAsLong() + maxWait.toNanos();
     }
 
-    /** Returns the next id. Almost all calls use only this short method, so the compiler can inline it. */
+    /** Returns the next ID. Almost all calls use only this short method, so the compiler can inline it. */
     long next() {
         Segment segment = current;
         long offset = segment.claim(1);
@@ -112,7 +112,7 @@ final class SegmentSupply {
     }
 
     /**
-     * Fetches more ids if too few are left. Call this method after each claim for which {@link Segment#needsNoCheck}
+     * Fetches more IDs if too few are left. Call this method after each claim for which {@link Segment#needsNoCheck}
      * returns false.
      *
      * @param end the position after the last claimed one
@@ -144,7 +144,7 @@ final class SegmentSupply {
     }
 
     /**
-     * Writes ascending ids into a part of the array. This loop is a method of its own so that the compiler can
+     * Writes ascending IDs into a part of the array. This loop is a method of its own so that the compiler can
      * vectorize it.
      */
     static void ascend(long[] ids, int from, int count, long first) {
@@ -153,7 +153,7 @@ final class SegmentSupply {
         }
     }
 
-    /** Starts to fetch ids in the background if too few are left. */
+    /** Starts to fetch IDs in the background if too few are left. */
     void prefetch() {
         lock.lock();
         try {
@@ -164,10 +164,10 @@ final class SegmentSupply {
     }
 
     /**
-     * Returns the current segment, and waits if no ids are left. Other threads may use up the segment before the caller
-     * claims ids from it.
+     * Returns the current segment, and waits if no IDs are left. Other threads may use up the segment before the caller
+     * claims IDs from it.
      *
-     * @throws IdUnavailableException if there are no ids until the deadline, the caller is interrupted while waiting,
+     * @throws IdUnavailableException if there are no IDs until the deadline, the caller is interrupted while waiting,
      *     or this supply is closed
      */
     Segment awaitSegment(long deadline) {
@@ -218,7 +218,7 @@ final class SegmentSupply {
     }
 
     /**
-     * If the current segment is used up, replaces it by the next fetched segment that has ids. Returns false if there
+     * If the current segment is used up, replaces it by the next fetched segment that has IDs. Returns false if there
      * is none, so that the caller must wait. The caller must hold the lock.
      */
     private boolean advance() {
@@ -241,7 +241,7 @@ final class SegmentSupply {
         return true;
     }
 
-    /** Starts a fetch if too few ids are left for the present rate of use. The caller must hold the lock. */
+    /** Starts a fetch if too few IDs are left for the present rate of use. The caller must hold the lock. */
     private void fetchIfLow() {
         long used = current.used();
         rate.record(usedBefore + used, ticker.getAsLong());
@@ -262,7 +262,7 @@ final class SegmentSupply {
         return new SegmentView(tag, ranges::counters, Optional.of(this), () -> {});
     }
 
-    /** Why callers get no id now. Only failures that are repeated in the background count, because they end alone. */
+    /** Why callers get no ID now. Only failures that are retried in the background count, because they end alone. */
     Optional<String> problem() {
         lock.lock();
         try {
@@ -287,7 +287,7 @@ final class SegmentSupply {
     }
 
     /**
-     * The greatest number of segments to keep in addition to the current one. It is 1 if only single ids may be
+     * The greatest number of segments to keep in addition to the current one. It is 1 if only single IDs may be
      * fetched, because other processes need the rest. The caller must hold the lock.
      */
     private int maxAhead() {
@@ -321,7 +321,7 @@ final class SegmentSupply {
     }
 
     /**
-     * Ends all waiting calls with an exception, and returns the unused ids to the store, as
+     * Ends all waiting calls with an exception, and returns the unused IDs to the store, as
      * {@link FetchExecutor#runAtClose} says.
      *
      * @return false if this supply was already closed
@@ -354,7 +354,7 @@ final class SegmentSupply {
         } finally {
             lock.unlock();
         }
-        // Starts with the newest segment, because the store accepts ids only if no later ids were allocated.
+        // Starts with the newest segment, because the store accepts IDs only if no later IDs were allocated.
         boolean takenBack = true;
         while (takenBack && !unused.isEmpty()) {
             takenBack = giveBack(unused.removeLast().drain().orElseThrow());

@@ -15,7 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
- * Creates and keeps id generators for many tags. A tag is the name of a sequence of ids. All generators share one
+ * Creates and keeps ID generators for many tags. A tag is the name of a sequence of IDs. All generators share one
  * allocator and two background threads. Each generator keeps the promises of {@link SegmentIds}.
  *
  * <p>Thread-safe. {@link #close} closes the generators but not the allocator.
@@ -54,7 +54,7 @@ public final class Segments implements AutoCloseable {
     /**
      * Creates an instance that has no generators yet.
      *
-     * @param allocator reserves ranges of ids in the store; the caller closes it after this instance
+     * @param allocator reserves ranges of IDs in the store; the caller closes it after this instance
      * @throws ConfigurationException if the mode is strict and the allocator's ranges do not ascend
      */
     public static Segments over(RangeAllocator allocator, SegmentOptions options, CoordObserver observer) {
@@ -101,21 +101,21 @@ public final class Segments implements AutoCloseable {
     }
 
     /**
-     * Opens a generator whose ids consist of the date and a counter, for example for order numbers. The date has eight
-     * digits. The counter starts at 1 each day. With 6 digits for the counter, the third id of 25 November 2026 is
-     * 20261125000003. Each call opens a new generator that fetches its own ids, so call this method once and keep the
+     * Opens a generator whose IDs consist of the date and a counter, for example for order numbers. The date has eight
+     * digits. The counter starts at 1 each day. With 6 digits for the counter, the third ID of 25 November 2026 is
+     * 20261125000003. Each call opens a new generator that fetches its own IDs, so call this method once and keep the
      * generator.
      *
-     * <p>Within one process, the date in the ids never goes back. In the store, each day has its own tag, such as
-     * {@code order:20261125}. You may delete the tags of past days. The first ids of a day are fetched in advance.
+     * <p>Within one process, the date in the IDs never goes back. In the store, each day has its own tag, such as
+     * {@code order:20261125}. You may delete the tags of past days. The first IDs of a day are fetched in advance.
      * {@link SegmentOptions#runway} says how long before midnight, but it is always at least 10 s and at most 1 h.
      *
-     * <p>A generator fetches at most a thousandth of a day's ids at once, or one {@code step} of the allocator if that
-     * is more. Choose a small {@code step}, so that other processes get ids too. With a counter of 3 digits, for
+     * <p>A generator fetches at most a thousandth of a day's IDs at once, or one {@code step} of the allocator if that
+     * is more. Choose a small {@code step}, so that other processes get IDs too. With a counter of 3 digits, for
      * example, use 1.
      *
      * @param zone the time zone that defines midnight
-     * @param digits the number of digits of the counter, 1 to 10. If all ids of a day are used up, calls fail until the
+     * @param digits the number of digits of the counter, 1 to 10. If all IDs of a day are used up, calls fail until the
      *     next day
      * @throws IllegalArgumentException if {@code digits} is out of range, or if the tag is malformed or too long with
      *     the date added
@@ -141,7 +141,7 @@ public final class Segments implements AutoCloseable {
     }
 
     /**
-     * The greatest number of ids that a process requests at once if the counter has this many digits and starts again
+     * The greatest number of IDs that a process requests at once if the counter has this many digits and starts again
      * each day.
      */
     static int shareOfADay(int digits) {
@@ -155,7 +155,7 @@ public final class Segments implements AutoCloseable {
     }
 
     /**
-     * Closes all generators and returns their unused ids to the store. Waiting calls end with an exception. Idempotent.
+     * Closes all generators and returns their unused IDs to the store. Waiting calls end with an exception. Idempotent.
      */
     @Override
     public void close() {

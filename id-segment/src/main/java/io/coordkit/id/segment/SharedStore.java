@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 /**
  * An open store, and the threads that call it. Sequences share it as {@link SharedStores} says. Thread-safe.
  *
- * @param opener the name of the part that has opened the store
+ * @param opener the name of the component that has opened the store
  */
 record SharedStore(RangeAllocator allocator, FetchExecutor executor, String opener) {
     private static final Duration MAX_CLOSING = Duration.ofSeconds(5);

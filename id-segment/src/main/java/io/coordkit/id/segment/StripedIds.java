@@ -7,13 +7,13 @@ import java.util.Arrays;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Gives each thread its own blocks of ids, so that most calls need no atomic operation. A larger segment (range of
- * fetched ids) is divided into larger blocks. Virtual threads get single ids, because there are too many of them and
+ * Gives each thread its own blocks of IDs, so that most calls need no atomic operation. A larger segment (range of
+ * fetched IDs) is divided into larger blocks. Virtual threads get single IDs, because there are too many of them and
  * they end too soon to use up a block.
  *
  * <p>A {@link ThreadLocal} keeps the block of each thread. Access to a {@link ThreadLocal} is slower than an atomic
- * operation, so a small array caches the blocks by thread id. Threads read and write this array without
- * synchronization. This is safe because each block has its owner in a final field, and only the owner takes ids from
+ * operation, so a small array caches the blocks by thread ID. Threads read and write this array without
+ * synchronization. This is safe because each block has its owner in a final field, and only the owner takes IDs from
  * the block.
  *
  * <p>If the supply drops its segments, the array is cleared. Each thread then finds that its block is outdated.
@@ -38,7 +38,7 @@ final class StripedIds implements PrefetchedIds {
         supply.afterLoss(() -> Arrays.fill(cache, null));
     }
 
-    /** The remaining ids of one thread. No other thread uses them. */
+    /** The remaining IDs of one thread. No other thread uses them. */
     private static final class Block {
         private final Thread owner;
         private long next;
@@ -111,7 +111,7 @@ final class StripedIds implements PrefetchedIds {
     }
 
     /**
-     * Fills the array, first with the rest of the thread's block. If that rest were issued later, the thread's ids
+     * Fills the array, first with the rest of the thread's block. If that rest were issued later, the thread's IDs
      * would not ascend.
      */
     @Override

@@ -4,7 +4,7 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Measures how fast ids are used, and calculates how many ids to fetch. If the measured rate rises, the new rate is
+ * Measures how fast IDs are used, and calculates how many IDs to fetch. If the measured rate rises, the new rate is
  * used at once. If it falls, the average of the old and the new rate is used. The time of a measurement counts as at
  * least one second, so that a short burst does not cause a large fetch. Not thread-safe.
  */
@@ -26,7 +26,7 @@ final class UsageRate {
     /**
      * Makes a measurement.
      *
-     * @param used how many ids have been used in total
+     * @param used how many IDs have been used in total
      * @param now the present time in nanoseconds
      */
     void record(long used, long now) {
@@ -44,19 +44,19 @@ final class UsageRate {
     }
 
     /**
-     * Whether the remaining ids last for less than 1.5 times the runway, which is the configured time to fetch ids
+     * Whether the remaining IDs last for less than 1.5 times the runway, which is the configured time to fetch IDs
      * ahead.
      */
     boolean isLow(long remaining) {
         return remaining < 1.5 * runway();
     }
 
-    /** The number of ids to request: enough for the configured time ahead, but at most {@code maxStep}. */
+    /** The number of IDs to request: enough for the configured time ahead, but at most {@code maxStep}. */
     long idsToRequest() {
         return Math.min(maxStep, (long) Math.ceil(runway()));
     }
 
-    /** How long this many ids last; empty before any were used. */
+    /** How long this many IDs last; empty before any were used. */
     Optional<Duration> timeToUse(long ids) {
         return idsPerNano > 0 ? Optional.of(Duration.ofMillis((long) (ids / idsPerNano / 1e6))) : Optional.empty();
     }

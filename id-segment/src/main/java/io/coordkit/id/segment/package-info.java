@@ -1,4 +1,4 @@
-/** Small ascending ids, which are fetched in ranges. */
+/** Small ascending IDs, which are fetched in ranges. */
 @NullMarked
 package io.coordkit.id.segment;
 

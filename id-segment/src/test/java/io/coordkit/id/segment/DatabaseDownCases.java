@@ -29,7 +29,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * What callers see while the database is down. The ranges have a fixed small size, so the generator calls the database
- * often. The ranges fetched ahead form the runway. Callers take ids slowly, and the client has a short timeout. The
+ * often. The ranges fetched ahead form the runway. Callers take IDs slowly, and the client has a short timeout. The
  * method {@code outages} of a subclass lists the outages to test.
  */
 @SuppressWarnings("NullAway.Init") // startOn is called before all tests

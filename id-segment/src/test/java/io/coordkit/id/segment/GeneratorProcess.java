@@ -14,11 +14,11 @@ import java.util.List;
 import java.util.Properties;
 
 /**
- * A separate process that issues ids and marks each of them in a bitmap. It can do this for several generators, one
+ * A separate process that issues IDs and marks each of them in a bitmap. It can do this for several generators, one
  * after another.
  */
 final class GeneratorProcess {
-    /** After this many ids, a thread prints a line. */
+    /** After this many IDs, a thread prints a line. */
     static final int UNDER_WAY = 150;
 
     private static final int BATCH = 100;
@@ -89,7 +89,7 @@ final class GeneratorProcess {
         try (RangeAllocator allocator = SqlRangeAllocator.connect(
                         arguments.url, new Properties(), SqlRangeOptions.DEFAULTS.withStep(arguments.step));
                 IdGenerator ids = SegmentIds.over("order", allocator, options, CoordObserver.NONE)) {
-            // Plain threads, because the process must start to issue ids soon.
+            // Plain threads, because the process must start to issue IDs soon.
             Thread[] threads = new Thread[arguments.threads];
             for (int i = 0; i < threads.length; i++) {
                 threads[i] = new Thread(() -> issue(ids, bitmap, arguments.idsEach), "issuer-" + i);
@@ -101,7 +101,7 @@ final class GeneratorProcess {
         }
     }
 
-    /** Issues nine tenths of the ids one at a time, and the rest in batches. */
+    /** Issues nine tenths of the IDs one at a time, and the rest in batches. */
     private static void issue(IdGenerator ids, IdBitmap bitmap, long count) {
         long[] batch = new long[BATCH];
         long issued = 0;

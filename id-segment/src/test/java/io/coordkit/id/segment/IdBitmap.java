@@ -10,7 +10,7 @@ import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
 
 /**
- * One bit per id, in a file that several processes map into memory. It detects an id that is marked twice, even by
+ * One bit per ID, in a file that several processes map into memory. It detects an ID that is marked twice, even by
  * different processes. The marks survive a kill -9. Thread-safe.
  */
 final class IdBitmap {
@@ -58,7 +58,7 @@ final class IdBitmap {
         return (long) WORD.getVolatile(map, OUT_OF_BOUNDS);
     }
 
-    /** The number of marked ids. */
+    /** The number of marked IDs. */
     long count() {
         long count = 0;
         for (int at = HEADER; at < map.capacity(); at += 8) {

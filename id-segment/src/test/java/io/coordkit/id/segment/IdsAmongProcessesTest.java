@@ -33,7 +33,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Checks every id that several processes issue. In {@code make soak}, they issue 10^9 ids, whose {@link IdBitmap} takes
+ * Checks every ID that several processes issue. In {@code make soak}, they issue 10^9 IDs, whose {@link IdBitmap} takes
  * 125 MB, and are killed 1,000 times. {@code -Dcoordkit.soak.ids} and {@code -Dcoordkit.soak.kills} set other numbers.
  */
 class IdsAmongProcessesTest {
@@ -76,10 +76,10 @@ class IdsAmongProcessesTest {
         issue(ids / 2, Duration.ofHours(2));
     }
 
-    /** Lets all processes issue this number of ids in each mode. */
+    /** Lets all processes issue this number of IDs in each mode. */
     private void issue(long ids, Duration limit) throws Exception {
         long each = ids / PROCESSES / THREADS;
-        // All processes together reserve fewer unused ids than they use.
+        // All processes together reserve fewer unused IDs than they use.
         int step = (int) Math.max(1, ids / PROCESSES / (SegmentSupply.MAX_AHEAD + 4));
         Map<SegmentMode, IdBitmap> bitmaps = new EnumMap<>(SegmentMode.class);
         List<Arguments> generators = new ArrayList<>();
@@ -159,7 +159,7 @@ class IdsAmongProcessesTest {
         long lost = reserved - bitmap.count();
         assertThat(bitmap.duplicates()).isZero();
         assertThat(bitmap.outOfBounds()).isZero();
-        // Lost ids: the current range, the next one, and ids that two threads had received but not marked.
+        // Lost IDs: the current range, the next one, and IDs that two threads had received but not marked.
         assertThat(lost).isBetween(0L, killed * (2L * KILL_STEP + 2 * 100));
         System.out.printf(
                 "%d kills: %,d ids, none twice, %,d lost, %,d ms%n",

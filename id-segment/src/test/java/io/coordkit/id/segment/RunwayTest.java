@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Tests the runway with a manual clock, at 1,000 ids per second and a runway of one minute. */
+/** Tests the runway with a manual clock, at 1,000 IDs per second and a runway of one minute. */
 class RunwayTest {
     private static final int RATE = 1_000;
     private static final int RUNWAY = 60 * RATE;
@@ -46,7 +46,7 @@ class RunwayTest {
         ids.close();
     }
 
-    /** Takes the ids of the given number of seconds. */
+    /** Takes the IDs of the given number of seconds. */
     private void run(int seconds) throws InterruptedException {
         for (int i = 0; i < seconds * 10; i++) {
             for (int k = 0; k < RATE / 10; k++) {
@@ -56,7 +56,7 @@ class RunwayTest {
         }
     }
 
-    /** As {@link #run}, but repeats each call that was refused. */
+    /** As {@link #run}, but retries each call that was rejected. */
     private void runWithRetries(int howLong) throws InterruptedException {
         for (int i = 0; i < howLong * 10; i++) {
             for (int k = 0; k < RATE / 10; k++) {
@@ -126,7 +126,7 @@ class RunwayTest {
 
     /**
      * Waits until no fetch is running, which is when all threads of the executor are free. The event about a range
-     * comes before the end of its fetch, and only then callers can get its ids.
+     * comes before the end of its fetch, and only then callers can get its IDs.
      */
     private void awaitEndOfFetches() throws Exception {
         Phaser free = new Phaser(FetchExecutor.THREADS + 1);

@@ -10,8 +10,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Claims positions for callers that have to wait, either for the next time unit or for a renewal of the worker number's
- * lease. A position is the time and the sequence number of an id. Thread-safe.
+ * Claims positions for callers that have to wait, either for the next time unit or for a renewal of the worker ID's
+ * lease. A position is the time and the sequence number of an ID. Thread-safe.
  */
 final class DelayedClaims {
     private static final Logger log = LoggerFactory.getLogger(DelayedClaims.class);
@@ -27,9 +27,9 @@ final class DelayedClaims {
     private final LongSupplier ticker;
     private final ClockWait clockWait;
 
-    /** What waiting callers must know about the lease of the worker number. */
+    /** What waiting callers must know about the lease of the worker ID. */
     interface LeaseState {
-        /** Throws an {@link IdUnavailableException} if the number is lost or the generator is closed. */
+        /** Throws an {@link IdUnavailableException} if the worker ID is lost or the generator is closed. */
         void requireUsable();
 
         /** The error of the latest renewal, or null if it succeeded. */
@@ -57,9 +57,9 @@ final class DelayedClaims {
     }
 
     /**
-     * Waits until the first id can be issued. The limit is the maximum wait plus two windows. The store may have
-     * reserved the whole next window for an earlier owner of the worker number. This generator then needs a renewal,
-     * for which the second window leaves enough time. Until then, failed renewals are repeated and not reported.
+     * Waits until the first ID can be issued. The limit is the maximum wait plus two windows. The store may have
+     * reserved the whole next window for an earlier owner of the worker ID. This generator then needs a renewal,
+     * for which the second window leaves enough time. Until then, failed renewals are retried and not reported.
      */
     void awaitFirst() {
         explainLongWait();
@@ -118,7 +118,7 @@ final class DelayedClaims {
         }
     }
 
-    /** Throws an {@link IdUnavailableException} if the time of the next id is not reserved. Does not wait. */
+    /** Throws an {@link IdUnavailableException} if the time of the next ID is not reserved. Does not wait. */
     void requireReservedTime() {
         SnowflakeClock clock = positions.clock();
         long needed = neededUnit(clock, 0);
@@ -149,7 +149,7 @@ final class DelayedClaims {
                 cause);
     }
 
-    /** The time unit of the next id. */
+    /** The time unit of the next ID. */
     private long neededUnit(SnowflakeClock clock, long above) {
         long next = Math.max(Math.max(positions.last(), above), clock.floor()) + 1;
         return Math.max(layout.units(next), clock.units(ticker.getAsLong()));

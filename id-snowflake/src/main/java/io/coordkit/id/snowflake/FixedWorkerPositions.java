@@ -14,16 +14,16 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the last used time and sequence number for each fixed worker number in this process. Generators with the same
- * tag, worker number, layout and epoch share one {@link IdPositions} object, so their ids never repeat. This also holds
+ * Keeps the last used time and sequence number for each fixed worker ID in this process. Generators with the same
+ * tag, worker ID, layout and epoch share one {@link IdPositions} object, so their IDs never repeat. This also holds
  * for a generator that is opened after another one was closed.
  *
  * <p>An {@link IdPositions} object is removed when its generators have been garbage-collected and the clock is later
- * than its last id. Of the removed objects, only the latest time of an id is kept. New generators start after that
- * time, even if the clock was set back.
+ * than its last ID. Of the removed objects, only the latest time of an ID is kept. New generators start after that
+ * time, even after a clock rollback.
  *
- * <p>The shared instance is static, because independent parts of a program may open generators with the same number. If
- * a second class loader loads this class, ids can repeat as if there were two processes. Thread-safe.
+ * <p>The shared instance is static, because independent parts of a program may open generators with the same worker ID.
+ * If a second class loader loads this class, IDs can repeat as if there were two processes. Thread-safe.
  */
 final class FixedWorkerPositions {
     private static final Logger log = LoggerFactory.getLogger(FixedWorkerPositions.class);
@@ -55,7 +55,7 @@ final class FixedWorkerPositions {
     record Handle(IdPositions positions) {}
 
     /**
-     * Returns the positions of a worker number, and creates them if they do not exist.
+     * Returns the positions of a worker ID, and creates them if they do not exist.
      *
      * @param window the times that new positions may use
      */
@@ -114,7 +114,7 @@ final class FixedWorkerPositions {
         sweepAt = Math.max(FIRST_SWEEP, 2 * entries.size());
     }
 
-    /** The number of worker numbers that have positions. */
+    /** The number of worker IDs that have positions. */
     synchronized int size() {
         return entries.size();
     }

@@ -10,9 +10,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Hands out the positions of one worker number. A position is an id without the worker number: a time, counted in units
+ * Hands out the positions of one worker ID. A position is an ID without the worker ID: a time, counted in units
  * of the layout (milliseconds or seconds), and a sequence number. Each position is claimed only once. Generators with
- * the same fixed worker number share one instance, see {@link FixedWorkerPositions}.
+ * the same fixed worker ID share one instance, see {@link FixedWorkerPositions}.
  *
  * <p>An atomic number holds the last claimed position. Each claim changes it with one compare-and-set.
  *
@@ -29,7 +29,7 @@ final class IdPositions {
 
     /**
      * The value of {@link #last} after {@link #end}. Read as a position, its time is later than all times that fit into
-     * an id, so {@link #claim} finds no next position. So the fast path needs no extra check, and only waiting callers
+     * an ID, so {@link #claim} finds no next position. So the fast path needs no extra check, and only waiting callers
      * compare with this value.
      */
     private static final long ENDED = Long.MAX_VALUE - 1;
@@ -42,7 +42,7 @@ final class IdPositions {
     private final AtomicLong queuedUnit = new AtomicLong(NONE);
     /**
      * Callers that woke up late also use the time units that have passed meanwhile, up to this unit. If a thread reads
-     * an old value, callers only get fewer ids per second.
+     * an old value, callers only get fewer IDs per second.
      */
     private volatile long backlogEnd;
 
@@ -57,16 +57,16 @@ final class IdPositions {
     private final long randomStarts;
 
     /**
-     * Creates the positions of a worker number that is leased from a store. Call {@link #renewed} after each renewal.
+     * Creates the positions of a worker ID that is leased from a store. Call {@link #renewed} after each renewal.
      */
     IdPositions(SnowflakeClock first, SnowflakeOptions options, LongSupplier ticker) {
         this(first, options, ticker, null);
     }
 
     /**
-     * Creates the positions of a fixed worker number, which follow the wall clock.
+     * Creates the positions of a fixed worker ID, which follow the wall clock.
      *
-     * @param used the latest time unit in which ids may have been issued
+     * @param used the latest time unit in which IDs may have been issued
      */
     IdPositions(SnowflakeClock first, SnowflakeOptions options, LongSupplier ticker, InstantSource wallClock, long used) {
         this(first.onWallClock(used), options, ticker, wallClock);
@@ -182,7 +182,7 @@ final class IdPositions {
         return next(last.get(), above, clock, 0) != NONE;
     }
 
-    /** Nanoseconds until an id with a claimed position may be issued; zero or less if it may be issued now. */
+    /** Nanoseconds until an ID with a claimed position may be issued; zero or less if it may be issued now. */
     long nanosUntil(long position) {
         long unit = layout.units(position);
         return unit > queuedUnit.get() ? 0 : clock.nanosUntil(unit, ticker.getAsLong());

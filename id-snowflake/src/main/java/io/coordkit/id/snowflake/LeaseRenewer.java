@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps a generator supplied with a worker number. Renews the lease four times per window, and leases another number if
+ * Keeps a generator supplied with a worker ID. Renews the lease four times per window, and leases another worker ID if
  * that one is lost. After a failure, it tries 20 times per window. The window is the time that the store reserves for
  * the generator. This runs on the store's {@link Heartbeat}. Thread-safe.
  */
@@ -49,7 +49,7 @@ final class LeaseRenewer implements Heartbeat.Lease {
         }
     }
 
-    /** The generator's present number. A lost one stays here until it has a successor. */
+    /** The generator's present worker ID. A lost one stays here until it has a successor. */
     WorkerId workerId() {
         return workerId;
     }
@@ -139,13 +139,13 @@ final class LeaseRenewer implements Heartbeat.Lease {
         observer.on(new CoordEvent.WorkerLeaseRenewalFailed(tag, present.worker(), String.valueOf(e.getMessage())));
     }
 
-    /** Stops the renewals, and returns the number that the generator ends with. */
+    /** Stops the renewals, and returns the worker ID that the generator ends with. */
     private synchronized WorkerId stop() {
         closed = true;
         return workerId;
     }
 
-    /** Ends the generator's ids, and releases its worker number. */
+    /** Ends the generator's IDs, and releases its worker ID. */
     void close() {
         WorkerId last = stop();
         leaveHeartbeat.run();

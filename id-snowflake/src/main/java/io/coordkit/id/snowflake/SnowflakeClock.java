@@ -5,8 +5,8 @@ import java.time.Duration;
 import java.time.Instant;
 
 /**
- * The times that a generator may put into ids now, and the clock that it follows. For a leased worker number, this is
- * the clock of the store. For a fixed worker number, it is the wall clock. The clock is read from time to time, and the
+ * The times that a generator may put into IDs now, and the clock that it follows. For a leased worker ID, this is
+ * the clock of the store. For a fixed worker ID, it is the wall clock. The clock is read from time to time, and the
  * monotonic ticker measures the time since the last reading. Immutable.
  *
  * <p>Times are counted in units of the layout (milliseconds or seconds) since its epoch. A position is a time unit and
@@ -14,7 +14,7 @@ import java.time.Instant;
  *
  * @param floor all usable positions are greater than this one
  * @param lastUnit the last usable time unit
- * @param borrow how many units the time in ids may be ahead of the clock
+ * @param borrow how many units the time in IDs may be ahead of the clock
  * @param unitNanos the length of a time unit
  * @param anchorNanos the last reading of the clock, in nanoseconds since the epoch
  * @param anchorTicks the ticker's value at that reading
@@ -33,8 +33,8 @@ record SnowflakeClock(
      */
     static SnowflakeClock of(WorkerWindow window, SnowflakeOptions options, long ticks) {
         SnowflakeLayout layout = options.layout();
-        // Unit 0 is not used. Neither is a unit that an earlier owner of the worker number may have used in part. For a
-        // fixed number, an earlier owner may have issued ids until a millisecond ago.
+        // Unit 0 is not used. Neither is a unit that an earlier owner of the worker ID may have used in part. For a
+        // fixed worker ID, an earlier owner may have issued IDs until a millisecond ago.
         long firstUnit = Math.max(1, options.unitsAt(window.from().minusMillis(1)) + 1);
         return new SnowflakeClock(
                 layout.endOf(firstUnit - 1),
@@ -51,10 +51,10 @@ record SnowflakeClock(
     }
 
     /**
-     * Returns this window for a generator that follows the wall clock. {@link #following} processes later readings.
+     * Returns this clock for a generator that follows the wall clock. {@link #following} processes later readings.
      *
-     * @param used the latest time unit in which ids may have been issued. It is in the future if the wall clock was set
-     *     back
+     * @param used the latest time unit in which IDs may have been issued. It is in the future after a rollback of the
+     *     wall clock
      */
     SnowflakeClock onWallClock(long used) {
         long ahead = Math.max(0, used - units(anchorTicks));
@@ -62,11 +62,11 @@ record SnowflakeClock(
     }
 
     /**
-     * Returns the window that follows this one after a renewal. The answer of the renewal contains the store's time.
+     * Returns the clock that follows this one after a renewal. The answer of the renewal contains the store's time.
      * But the store may have read its clock at any moment of the call, so its present time is known only as a range.
-     * This window also has an estimate of the store's time. If the estimate is in that range, the new window continues
-     * from it, so that time does not go back without need. If the store's clock was set back, new ids continue from the
-     * last issued time, as in {@link #following}.
+     * This clock also has an estimate of the store's time. If the estimate is in that range, the new clock continues
+     * from it, so that time does not go back without need. After a rollback of the store's clock, new IDs continue from
+     * the last issued time, as in {@link #following}.
      *
      * @param before the ticker's value before the renewal
      * @param ticks the ticker's value after the renewal
@@ -80,9 +80,9 @@ record SnowflakeClock(
     }
 
     /**
-     * Returns this window after a new reading of the wall clock. If the wall clock was set back, new ids continue from
-     * the last issued time. They stay ahead of the wall clock until it has caught up. So callers can still get ids, and
-     * ids are no further ahead than necessary.
+     * Returns this clock after a new reading of the wall clock. After a rollback of the wall clock, new IDs continue
+     * from the last issued time. They stay ahead of the wall clock until it has caught up. So callers can still get
+     * IDs, and IDs are no further ahead than necessary.
      *
      * @param before the ticker's value before the reading
      * @param ticks the ticker's value after the reading
@@ -96,7 +96,7 @@ record SnowflakeClock(
         return new SnowflakeClock(floor, lastUnit, ahead, unitNanos, clock, ticks, freshNanos);
     }
 
-    /** Returns how many units the last issued id is ahead of a new reading of the clock, or 0 if it is not ahead. */
+    /** Returns how many units the last issued ID is ahead of a new reading of the clock, or 0 if it is not ahead. */
     private long issuedAhead(long clock, long ticks, long issuedUnit) {
         // Waiting callers have claimed positions in units that have not begun. These units do not count.
         long reached = Math.min(issuedUnit, units(ticks) + borrow);
@@ -104,7 +104,7 @@ record SnowflakeClock(
     }
 
     /**
-     * Returns the present value of this window's clock, or the nearest value in the given range. The present time of
+     * Returns the present value of this clock, or the nearest value in the given range. The present time of
      * the store's clock or wall clock is certainly in this range.
      */
     private long forwardFrom(long earliest, long latest, long ticks) {
@@ -125,7 +125,7 @@ record SnowflakeClock(
         return Math.floorDiv(nanos(ticks), unitNanos);
     }
 
-    /** Nanoseconds until ids with the given time unit may be issued; zero or less if they may be issued now. */
+    /** Nanoseconds until IDs with the given time unit may be issued; zero or less if they may be issued now. */
     long nanosUntil(long unit, long ticks) {
         return (unit - borrow) * unitNanos - nanos(ticks);
     }

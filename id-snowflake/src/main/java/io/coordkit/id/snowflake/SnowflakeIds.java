@@ -17,48 +17,48 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.LongSupplier;
 
 /**
- * Issues ids that consist of a time, a worker number and a sequence number, so that ids sort by time. Generators that
- * run at the same time need different worker numbers. {@code docs/reference/settings.md} lists the settings of
+ * Issues IDs that consist of a time, a worker ID and a sequence number, so that IDs sort by time. Generators that
+ * run at the same time need different worker IDs. {@code docs/reference/settings.md} lists the settings of
  * generators of type {@code snowflake}.
  *
- * <p><b>Promised:</b> the ids of one generator never repeat, and they ascend in the order of its calls, even if clocks
- * are wrong. With worker numbers that are leased from a store ({@link #leased}), two generators of the same tag never
- * issue the same id. A tag is the name of a sequence of ids. Ids do not repeat even if generators are killed, restarted
- * or paused. The reason is that the store records a time window for a worker number before the owner uses these times
- * in ids. The next owner of the number starts after that window.
+ * <p><b>Promised:</b> the IDs of one generator never repeat, and they ascend in the order of its calls, even if clocks
+ * are wrong. With worker IDs that are leased from a store ({@link #leased}), two generators of the same tag never
+ * issue the same ID. A tag is the name of a sequence of IDs. IDs do not repeat even if generators are killed, restarted
+ * or paused. The reason is that the store records a time window for a worker ID before the owner uses these times
+ * in IDs. The next owner of the worker ID starts after that window.
  *
- * <p>If the store is down, the generator issues ids until its window ends. After that, calls throw
- * {@link IdUnavailableException} until the store is available again. Another generator may take the worker number after
- * such an outage, or during a long pause of this process. This generator then leases another number, and its ids
- * continue to ascend. Until it can use that number, calls throw {@link WorkerLeaseLostException}. This usually takes
+ * <p>If the store is down, the generator issues IDs until its window ends. After that, calls throw
+ * {@link IdUnavailableException} until the store is available again. Another generator may take the worker ID after
+ * such an outage, or during a long pause of this process. This generator then leases another worker ID, and its IDs
+ * continue to ascend. Until it can use that worker ID, calls throw {@link WorkerLeaseLostException}. This usually takes
  * about one window.
  *
- * <p><b>Not promised:</b> a fixed worker number and the ordinal of a StatefulSet's pod are not protected by a store.
- * Ids repeat if two processes use such a number at the same time. They also repeat if a process starts while its wall
- * clock is behind the last id of the previous process. Several generators in one process can safely use the same fixed
- * number. {@link WorkerLeaseSource#guarantees} returns what a store guarantees.
+ * <p><b>Not promised:</b> a fixed worker ID and the ordinal of a StatefulSet's pod are not protected by a store.
+ * IDs repeat if two processes use such a worker ID at the same time. They also repeat if a process starts while its
+ * wall clock is behind the last ID of the previous process. Several generators in one process can safely use the same
+ * fixed worker ID. {@link WorkerLeaseSource#guarantees} returns what a store guarantees.
  *
- * <p><b>Time.</b> With a leased worker number, ids use the clock of the store. It is read at each renewal, and the
- * machine's monotonic clock measures the time since then. The time in ids is ahead of this clock by at most
- * {@link SnowflakeOptions#borrow}, by default 0. With a fixed worker number, ids use the machine's wall clock, which is
- * read up to ten times a second. If the wall clock is set forward, new ids use the new time at once. If it is set back,
- * new ids continue from the last time until the clock has caught up. Until then, the time in ids advances only when all
- * sequence numbers of a time unit are used.
+ * <p><b>Time.</b> With a leased worker ID, IDs use the clock of the store. It is read at each renewal, and the
+ * machine's monotonic clock measures the time since then. The time in IDs is ahead of this clock by at most
+ * {@link SnowflakeOptions#borrow}, by default 0. With a fixed worker ID, IDs use the machine's wall clock, which is
+ * read up to ten times a second. If the wall clock is set forward, new IDs use the new time at once. After a clock
+ * rollback, new IDs continue from the last time until the clock has caught up. Until then, the time in IDs advances
+ * only when all sequence numbers of a time unit are used.
  *
- * <p><b>How.</b> One atomic number holds the last time and sequence number. An id costs one compare-and-set, and
+ * <p><b>How.</b> One atomic number holds the last time and sequence number. An ID costs one compare-and-set, and
  * {@link #fill} costs one per time unit.
  *
- * <p>The first id of a time unit has a random sequence number in the lower half of the range. If the sequence always
- * started at 0, ids that are issued one at a time would all be divisible by the same power of two. Data that is
- * distributed over partitions by the remainder of the id would then end up in one partition.
+ * <p>The first ID of a time unit has a random sequence number in the lower half of the range. If the sequence always
+ * started at 0, IDs that are issued one at a time would all be divisible by the same power of two. Data that is
+ * distributed over partitions by the remainder of the ID would then end up in one partition.
  *
  * <p>Under full load, all sequence numbers of a time unit are used, and the next unit starts at 0. A waiting caller may
- * wake up when that next unit is already over. The generator still uses the unit, up to 100 ms late. Otherwise its ids
- * would be wasted, and there would be fewer ids per second. The structure of the ids is from Twitter's Snowflake
+ * wake up when that next unit is already over. The generator still uses the unit, up to 100 ms late. Otherwise its IDs
+ * would be wasted, and there would be fewer IDs per second. The structure of the IDs is from Twitter's Snowflake
  * (2010).
  *
- * <p><b>Waiting.</b> When all ids of a time unit are used, callers wait in a queue for the next units, and their
- * threads are parked. Each caller gets its id when its time unit begins, even if the queue is long. If the clock stands
+ * <p><b>Waiting.</b> When all IDs of a time unit are used, callers wait in a queue for the next units, and their
+ * threads are parked. Each caller gets its ID when its time unit begins, even if the queue is long. If the clock stands
  * still, callers get {@link IdUnavailableException} after {@link SnowflakeOptions#patience}. An interrupt does not end
  * a wait, and the interrupt flag stays set.
  *
@@ -102,11 +102,11 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
     }
 
     /**
-     * Opens a generator with a fixed worker number. The caller must ensure that no other process uses this number for
+     * Opens a generator with a fixed worker ID. The caller must ensure that no other process uses this worker ID for
      * the same tag.
      *
-     * @param worker 0 to 1,023 in the default layout; different for each process that issues ids of the tag
-     * @throws IllegalArgumentException if the tag or the worker number is malformed
+     * @param worker 0 to 1,023 in the default layout; different for each process that issues IDs of the tag
+     * @throws IllegalArgumentException if the tag or the worker ID is malformed
      * @throws ConfigurationException as {@link #leased}
      */
     public static SnowflakeIds fixedWorker(String tag, int worker, SnowflakeOptions options, CoordObserver observer) {
@@ -114,16 +114,16 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
     }
 
     /**
-     * Opens a generator that leases its worker number from a source. The generator can issue ids when this method
-     * returns. If the worker number was never used before, this method waits for one {@link SnowflakeOptions#window}.
-     * If the last owner released the number, there is no wait.
+     * Opens a generator that leases its worker ID from a source. The generator can issue IDs when this method
+     * returns. If the worker ID was never used before, this method waits for one {@link SnowflakeOptions#window}.
+     * If the last owner released the worker ID, there is no wait.
      *
-     * @param source leases worker numbers to any number of generators; the caller closes it after them
+     * @param source leases worker IDs to any number of generators; the caller closes it after them
      * @throws IllegalArgumentException if the tag is malformed
-     * @throws ConfigurationException if the clock is not after the epoch, if the ids of the layout end within
+     * @throws ConfigurationException if the clock is not after the epoch, if the IDs of the layout end within
      *     {@link SnowflakeOptions#horizon}, or if {@link SnowflakeOptions#borrow} is set although the source does not
      *     reserve times
-     * @throws IdUnavailableException if all worker numbers are taken or the store does not answer
+     * @throws IdUnavailableException if all worker IDs are taken or the store does not answer
      */
     public static SnowflakeIds leased(
             String tag, WorkerLeaseSource source, SnowflakeOptions options, CoordObserver observer) {
@@ -133,7 +133,7 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
     }
 
     /**
-     * Opens a generator that has a worker number but may not be able to issue ids yet. {@link #awaitReady} waits until
+     * Opens a generator that has a worker ID but may not be able to issue IDs yet. {@link #awaitReady} waits until
      * it can.
      */
     static SnowflakeIds begin(String tag, WorkerStore store, SnowflakeOptions options, CoordObserver observer) {
@@ -188,7 +188,7 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
         }
     }
 
-    /** Renews the lease once, or replaces a lost one. Returns whether the generator has a worker number now. */
+    /** Renews the lease once, or replaces a lost one. Returns whether the generator has a worker ID now. */
     boolean renew() {
         renewer.renew();
         return !renewer.workerId().isLost();
@@ -200,8 +200,8 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
     }
 
     /**
-     * The worker number of this generator. If the layout has a datacenter, its number is included as the high bits. A
-     * leased number changes after it was lost. {@link #inspect} tells the number in a given id.
+     * The worker ID of this generator. If the layout has a datacenter, the datacenter ID is in its high bits. A
+     * leased worker ID changes after it was lost. {@link #inspect} tells the worker ID in a given ID.
      */
     public int worker() {
         return renewer.workerId().worker();
@@ -212,17 +212,17 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
         return options;
     }
 
-    /** The time at which the layout's bits for the time are used up. From then on, no ids can be issued. */
+    /** The time at which the layout's bits for the time are used up. From then on, no IDs can be issued. */
     public Instant expiresAt() {
         return options.expiresAt();
     }
 
-    /** Returns the parts of an id. See {@link SnowflakeOptions#inspect}. */
+    /** Returns the parts of an ID. See {@link SnowflakeOptions#inspect}. */
     public SnowflakeId inspect(long id) {
         return options.inspect(id);
     }
 
-    /** Returns the range of ids for a range of times. See {@link SnowflakeOptions#rangeOf}. */
+    /** Returns the range of IDs for a range of times. See {@link SnowflakeOptions#rangeOf}. */
     public IdRange rangeOf(Instant from, Instant to) {
         return options.rangeOf(from, to);
     }
@@ -239,12 +239,12 @@ public final class SnowflakeIds implements IdGenerator, IdView.Source {
     }
 
     /**
-     * Returns the next id that is greater than the given id, which can be from any generator of the same tag. For
-     * example, the id of a reply can then be greater than the id of its message. If the time in the given id is ahead
+     * Returns the next ID that is greater than the given ID, which can be from any generator of the same tag. For
+     * example, the ID of a reply can then be greater than the ID of its message. If the time in the given ID is ahead
      * of this generator's clock, the method waits.
      *
-     * @throws IdUnavailableException as {@link #next()}, or if the given id is too far ahead
-     * @throws IllegalArgumentException if the given id does not fit the layout
+     * @throws IdUnavailableException as {@link #next()}, or if the given ID is too far ahead
+     * @throws IllegalArgumentException if the given ID does not fit the layout
      */
     public long after(long id) {
         options.inspect(id);

@@ -7,15 +7,15 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The parts of an id and their numbers of bits. From the highest bit down, these parts are time, datacenter, machine
- * and sequence number. Datacenter and machine together are the worker number. Immutable.
+ * The parts of an ID and their numbers of bits. From the highest bit down, these parts are time, datacenter, machine
+ * and sequence number. Datacenter and machine together are the worker ID. Immutable.
  *
  * @param unit the unit of time, a millisecond or a second
- * @param timeBits the number of bits for the time; more bits allow ids to be issued for more years
- * @param datacenterBits the number of high bits in the worker number that identify the datacenter, or 0
- * @param machineBits the number of other bits in the worker number
- * @param sequenceBits the number of bits for the sequence number, which distinguishes ids with the same time and worker
- *     number
+ * @param timeBits the number of bits for the time; more bits allow IDs to be issued for more years
+ * @param datacenterBits the number of high bits in the worker ID that identify the datacenter, or 0
+ * @param machineBits the number of other bits in the worker ID
+ * @param sequenceBits the number of bits for the sequence number, which distinguishes IDs with the same time and worker
+ *     ID
  */
 public record SnowflakeLayout(Duration unit, int timeBits, int datacenterBits, int machineBits, int sequenceBits) {
     private static final Duration MILLI = Duration.ofMillis(1);
@@ -27,7 +27,7 @@ public record SnowflakeLayout(Duration unit, int timeBits, int datacenterBits, i
 
     /**
      * 41 bits for the time, 10 for the worker and 12 for the sequence number. The time is in milliseconds and lasts for
-     * 69 years. There are 1,024 workers, each with 4,096 ids per millisecond.
+     * 69 years. There are 1,024 workers, each with 4,096 IDs per millisecond.
      */
     public static final SnowflakeLayout DEFAULT = new SnowflakeLayout(MILLI, 41, 0, 10, 12);
     /**
@@ -38,12 +38,12 @@ public record SnowflakeLayout(Duration unit, int timeBits, int datacenterBits, i
     public static final SnowflakeLayout TWITTER = new SnowflakeLayout(MILLI, 41, 5, 5, 12);
     /**
      * 28 bits for the time, 22 for the worker and 13 for the sequence number. The time is in seconds and lasts for 8.5
-     * years. There are 4,194,304 workers, each with 8,192 ids per second.
+     * years. There are 4,194,304 workers, each with 8,192 IDs per second.
      */
     public static final SnowflakeLayout SECONDS = new SnowflakeLayout(SECOND, 28, 0, 22, 13);
     /**
-     * 41 bits for the time, 5 for the worker and 7 for the sequence number. These are 53 bits, so ids fit into a
-     * JavaScript number. There are 32 workers, each with 128 ids per millisecond.
+     * 41 bits for the time, 5 for the worker and 7 for the sequence number. These are 53 bits, so IDs fit into a
+     * JavaScript number. There are 32 workers, each with 128 IDs per millisecond.
      */
     public static final SnowflakeLayout JAVASCRIPT = new SnowflakeLayout(MILLI, 41, 0, 5, 7);
 
@@ -102,13 +102,13 @@ public record SnowflakeLayout(Duration unit, int timeBits, int datacenterBits, i
                 Integer.parseInt(bits.group(4)));
     }
 
-    /** The number of possible worker numbers. */
+    /** The number of possible worker IDs. */
     public int workers() {
         return 1 << workerBits();
     }
 
     /**
-     * Returns the worker number of a machine in a datacenter.
+     * Returns the worker ID of a machine in a datacenter.
      *
      * @throws IllegalArgumentException if the datacenter or the machine needs more bits than the layout has for it
      */
@@ -130,7 +130,7 @@ public record SnowflakeLayout(Duration unit, int timeBits, int datacenterBits, i
                 + (unit.equals(MILLI) ? "" : "s");
     }
 
-    // A "position" is an id without its worker number: the time and the sequence number. "Units" are times in units of
+    // A "position" is an ID without its worker ID: the time and the sequence number. "Units" are times in units of
     // the layout since the epoch.
 
     int workerBits() {
@@ -141,7 +141,7 @@ public record SnowflakeLayout(Duration unit, int timeBits, int datacenterBits, i
         return (1L << sequenceBits) - 1;
     }
 
-    /** The last time unit that fits into an id. */
+    /** The last time unit that fits into an ID. */
     long lastUnit() {
         return (1L << timeBits) - 1;
     }

@@ -125,7 +125,7 @@ public record SnowflakeOptions(
         if (units <= layout.lastUnit()) {
             return layout.id(layout.position(units, 0), 0);
         }
-        // One more than the last id, if that number fits into 63 bits.
+        // One more than the last ID, if that number fits into 63 bits.
         int bits = layout.timeBits() + layout.workerBits() + layout.sequenceBits();
         return bits == Long.SIZE - 1 ? Long.MAX_VALUE : 1L << bits;
     }
@@ -150,7 +150,7 @@ public record SnowflakeOptions(
 
     /** Checks that IDs can be issued now and will last for the configured {@code horizon}. */
     void requireTime(Instant now) {
-        // Unit 0 is not used: worker 0 would issue the id 0 in it.
+        // Unit 0 is not used: worker 0 would issue the ID 0 in it.
         if (unitsAt(now) < 1) {
             throw new ConfigurationException("The clock says " + now + ", which is not after the epoch " + epoch
                     + " of these ids. Correct the clock or set an earlier epoch");

@@ -65,7 +65,7 @@ public final class SnowflakeProvider implements IdGeneratorProvider, IdViews.Pro
                 () -> SnowflakeSetting.WORKER_STORE
                         .find(settings)
                         .map(store -> WorkerLeases.open(store, settings))
-                        .orElseGet(() -> WorkerLeases.fixed(0)), // no store knows such numbers
+                        .orElseGet(() -> WorkerLeases.fixed(0)), // no store knows such worker IDs
                 WorkerLeaseSource::close);
         return new SnowflakeView(tag, options, Optional.empty(), source, source::close);
     }
@@ -81,7 +81,7 @@ public final class SnowflakeProvider implements IdGeneratorProvider, IdViews.Pro
 
     private static SnowflakeOptions options(Settings settings) {
         SnowflakeLayout layout = SnowflakeSetting.LAYOUT.convert(settings, SnowflakeLayout::parse);
-        // The other values are in range, so the options can only refuse the epoch.
+        // The other values are in range, so the options can only reject the epoch.
         return SnowflakeSetting.EPOCH.convert(
                 settings,
                 epoch -> new SnowflakeOptions(
@@ -115,7 +115,7 @@ public final class SnowflakeProvider implements IdGeneratorProvider, IdViews.Pro
     }
 
     private static WorkerLeaseSource fixed(Settings settings, SnowflakeLayout layout) {
-        // If both are missing, the message asks for a store, because ids can repeat with a fixed number.
+        // If both are missing, the message asks for a store, because IDs can repeat with a fixed worker ID.
         String worker =
                 SnowflakeSetting.WORKER.find(settings).orElseGet(() -> SnowflakeSetting.WORKER_STORE.get(settings));
         if (worker.equalsIgnoreCase("ordinal")) {

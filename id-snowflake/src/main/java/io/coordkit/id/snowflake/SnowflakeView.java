@@ -13,7 +13,7 @@ import java.util.OptionalInt;
 import java.util.function.Supplier;
 
 /**
- * Shows the layout and the worker numbers of a tag to operators.
+ * Shows the layout and the worker IDs of a tag to operators.
  *
  * @param renewer empty if no generator runs in this process
  */

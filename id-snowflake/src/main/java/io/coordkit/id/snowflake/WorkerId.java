@@ -13,9 +13,9 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One worker number of a generator, with its lease and its positions. A position is the time and the sequence number of
- * an id. A generator that loses its number replaces this whole object. So a position is never combined with another
- * number than the one for which it was claimed. Thread-safe.
+ * One worker ID of a generator, with its lease and its positions. A position is the time and the sequence number of
+ * an ID. A generator that loses its worker ID replaces this whole object. So a position is never combined with another
+ * worker ID than the one for which it was claimed. Thread-safe.
  */
 final class WorkerId implements DelayedClaims.LeaseState {
     private final String tag;
@@ -28,13 +28,13 @@ final class WorkerId implements DelayedClaims.LeaseState {
     private final IdPositions positions;
     private final DelayedClaims delayedClaims;
     /**
-     * Generators with the same fixed worker number share the last used time and sequence number. This reference keeps
-     * them in memory while the generator is in use, see {@link FixedWorkerPositions}. Null for a leased number.
+     * Generators with the same fixed worker ID share the last used time and sequence number. This reference keeps
+     * them in memory while the generator is in use, see {@link FixedWorkerPositions}. Null for a leased worker ID.
      */
     private final FixedWorkerPositions.@Nullable Handle shared;
-    /** How the generator has lost its previous number. Null if this is its first one. */
+    /** How the generator has lost its previous worker ID. Null if this is its first one. */
     private final @Nullable Loss previous;
-    /** All positions are greater than this one, so that the ids ascend even if the previous number was higher. */
+    /** All positions are greater than this one, so that the IDs ascend even if the previous worker ID was higher. */
     private final long floor;
 
     private final long firstUnit;
@@ -45,10 +45,10 @@ final class WorkerId implements DelayedClaims.LeaseState {
     /** The last position, once the claims have ended. */
     private long lastClaimed;
 
-    /** @param lastUnit the last time unit in which the generator has claimed a position, with any number */
+    /** @param lastUnit the last time unit in which the generator has claimed a position, with any worker ID */
     private record Loss(int worker, String reason, long lastUnit) {}
 
-    /** Creates the first number of a generator. */
+    /** Creates the first worker ID of a generator. */
     WorkerId(String tag, WorkerLease lease, SnowflakeOptions options, LongSupplier ticker, ClockWait clockWait) {
         this(tag, lease, options, ticker, clockWait, null);
     }
@@ -80,7 +80,7 @@ final class WorkerId implements DelayedClaims.LeaseState {
         this.delayedClaims = new DelayedClaims(tag, worker, options, positions, this, ticker, clockWait);
     }
 
-    /** Returns the number that continues after this lost one. */
+    /** Returns the worker ID that continues after this lost one. */
     WorkerId successor(WorkerLease next) {
         return new WorkerId(tag, next, options, ticker, clockWait, requireNonNull(loss));
     }
@@ -146,7 +146,7 @@ final class WorkerId implements DelayedClaims.LeaseState {
         return new WorkerLeaseLostException(tag, lost.worker(), lost.reason());
     }
 
-    /** Why callers get no id now, and what to do. A closed generator has no problem. */
+    /** Why callers get no ID now, and what to do. A closed generator has no problem. */
     Optional<String> problem() {
         try {
             requireUsable();
@@ -161,7 +161,7 @@ final class WorkerId implements DelayedClaims.LeaseState {
         }
     }
 
-    /** Whether no store can help, because a fixed number is lost, or the layout has no timestamps left. */
+    /** Whether no store can help, because a fixed worker ID is lost, or the layout has no timestamps left. */
     boolean needsRestart() {
         if (isLost()) {
             return isFixed();
@@ -192,14 +192,14 @@ final class WorkerId implements DelayedClaims.LeaseState {
         return renewalFailure;
     }
 
-    /** Ends all claims, because another generator has taken the number. */
+    /** Ends all claims, because another generator has taken the worker ID. */
     synchronized void lose(String reason) {
         renewalFailure = null;
         lastClaimed = Math.max(lastClaimed, positions.end());
         loss = new Loss(worker, reason, layout.units(Math.max(floor, lastClaimed)));
     }
 
-    /** Ends all claims of this generator, and returns the latest time in any id with this number. */
+    /** Ends all claims of this generator, and returns the latest time in any ID with this worker ID. */
     synchronized Instant close() {
         closed = true;
         if (!positions.hasEnded()) {

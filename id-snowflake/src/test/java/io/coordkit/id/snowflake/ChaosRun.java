@@ -22,7 +22,7 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One simulation on a single thread: several generators compete for fewer worker numbers. The seed decides their order
+ * One simulation on a single thread: several generators compete for fewer worker IDs. The seed decides their order
  * and their clocks. The store loses requests, answers and sometimes records. Its clock jumps, and so do the clocks of
  * the machines.
  */
@@ -203,7 +203,7 @@ final class ChaosRun {
         void renew() {
             SnowflakeIds running = ids;
             if (running != null) {
-                // The second call replaces a lost number. Otherwise a later step does.
+                // The second call replaces a lost worker ID. Otherwise a later step does.
                 if (!running.renew() && random.nextBoolean()) {
                     running.renew();
                 }
@@ -220,7 +220,7 @@ final class ChaosRun {
         }
     }
 
-    /** Loses requests, answers and records, and remembers the latest reserved time of each number. */
+    /** Loses requests, answers and records, and remembers the latest reserved time of each worker ID. */
     private final class FlakyStore extends MemoryWorkers {
         private final Map<Integer, Instant> highest = new HashMap<>();
         private int lossPercent;

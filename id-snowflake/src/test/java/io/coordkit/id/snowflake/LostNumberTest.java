@@ -25,7 +25,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
-/** A generator whose worker number another one takes. The layout has four numbers, and the clock is manual. */
+/** A generator whose worker ID another one takes. The layout has four worker IDs, and the clock is manual. */
 class LostNumberTest {
     private static final String TAG = "order";
     private static final Duration WINDOW = Duration.ofSeconds(10);

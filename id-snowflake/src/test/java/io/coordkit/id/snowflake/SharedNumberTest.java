@@ -20,7 +20,7 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-/** Fixed worker numbers: how they follow the wall clock, and how several generators share one number. */
+/** Fixed worker IDs: how they follow the wall clock, and how several generators share one of them. */
 class SharedNumberTest {
     private static final SnowflakeOptions OPTIONS = SnowflakeOptions.DEFAULTS.withPatience(Duration.ofMillis(1));
     private static final int PER_MILLI = 128;

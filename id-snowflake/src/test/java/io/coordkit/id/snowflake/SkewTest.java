@@ -12,7 +12,7 @@ import java.util.stream.IntStream;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Ids are spread evenly modulo powers of two at every rate, so that shards chosen by remainder are balanced. */
+/** IDs are spread evenly modulo powers of two at every rate, so that shards chosen by remainder are balanced. */
 class SkewTest {
     private static final int MAX_SHARDS = 1024;
     private static final int PER_SHARD = 10;
@@ -29,11 +29,11 @@ class SkewTest {
                 clock,
                 ClockWait.parked("skew", clock, CoordObserver.NONE),
                 () -> {});
-        clock.advanceNanos(1_000_000); // the first ids have the next millisecond
+        clock.advanceNanos(1_000_000); // the first IDs have the next millisecond
         long step = Duration.ofSeconds(1).toNanos() / perSecond;
         int[] all = new int[MAX_SHARDS];
         int[] oneOfEach = new int[MAX_SHARDS];
-        // Ids of one millisecond are consecutive. One random id from each millisecond gives independent samples.
+        // IDs of one millisecond are consecutive. One random ID from each millisecond gives independent samples.
         Random random = new Random(perSecond);
         int together = Math.max(1, perSecond / 1_000);
         for (int i = 0; i < MAX_SHARDS * PER_SHARD; i++) {
@@ -79,7 +79,7 @@ class SkewTest {
     }
 
     /**
-     * The limit for runs of {@code length} consecutive ids, each from a random start. A run counts for neighbouring
+     * The limit for runs of {@code length} consecutive IDs, each from a random start. A run counts for neighbouring
      * shards together, so the same sum has fewer degrees of freedom.
      */
     private static double limitOfRuns(int shards, int length) {

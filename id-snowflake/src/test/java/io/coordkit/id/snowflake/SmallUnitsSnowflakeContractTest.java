@@ -4,7 +4,7 @@ import io.coordkit.id.IdGenerator;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.testkit.id.IdGeneratorContract;
 
-/** With 128 ids per millisecond most callers have to wait. */
+/** With 128 IDs per millisecond most callers have to wait. */
 class SmallUnitsSnowflakeContractTest extends IdGeneratorContract {
     @Override
     protected IdGenerator open(String tag) {

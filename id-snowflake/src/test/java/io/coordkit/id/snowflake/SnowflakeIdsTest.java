@@ -60,7 +60,7 @@ class SnowflakeIdsTest {
         return id & 4095;
     }
 
-    /** Takes all ids that are left in the current millisecond. */
+    /** Takes all IDs that are left in the current millisecond. */
     private static List<Long> drain(IdGenerator ids) {
         List<Long> drained = new ArrayList<>();
         assertThatThrownBy(() -> {
@@ -208,7 +208,7 @@ class SnowflakeIdsTest {
             try {
                 ids.fill(batch);
             } catch (IdUnavailableException frozen) {
-                // The ids written before the exception are valid.
+                // The IDs written before the exception are valid.
             }
             for (long id : batch) {
                 assertThat(id == 0 || id > last).as("seed %d, step %d", seed, i).isTrue();

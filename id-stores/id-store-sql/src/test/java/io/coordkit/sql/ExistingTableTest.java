@@ -23,7 +23,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Coordkit's tables are refused at the start if someone has created or changed them so that results could be wrong. */
+/**
+ * Coordkit's tables are rejected at the start if someone has created or changed them so that results could be wrong.
+ */
 @Tag("extended")
 class ExistingTableTest {
     private static final AtomicInteger databases = new AtomicInteger();

@@ -22,7 +22,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Coordkit's tables on PostgreSQL: how they are created, and which changes to them are refused at the start. */
+/** Coordkit's tables on PostgreSQL: how they are created, and which changes to them are rejected at the start. */
 @Tag("extended")
 class PostgreSqlTablesTest {
     private static final AtomicInteger databases = new AtomicInteger();

@@ -174,7 +174,7 @@ final class Jackson2Codec<T> extends JsonCodec<T> {
         }
     }
 
-    /** Refuses properties of the type {@code Class}, and notes the {@link #beans} and their properties. */
+    /** Rejects properties of the type {@code Class}, and notes the {@link #beans} and their properties. */
     private final class TypeCheck extends BeanDeserializerModifier {
         @Override
         public JsonDeserializer<?> modifyDeserializer(

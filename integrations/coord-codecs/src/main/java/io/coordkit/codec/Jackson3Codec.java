@@ -176,7 +176,7 @@ final class Jackson3Codec<T> extends JsonCodec<T> {
         }
     }
 
-    /** Refuses properties of the type {@code Class}, and notes the {@link #beans} and their properties. */
+    /** Rejects properties of the type {@code Class}, and notes the {@link #beans} and their properties. */
     private final class TypeCheck extends ValueDeserializerModifier {
         @Override
         public ValueDeserializer<?> modifyDeserializer(

@@ -54,7 +54,7 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T>, StrictReader {
     abstract String print(Object value, boolean isRoot) throws IOException;
 
     /**
-     * @param isExact whether a number with a point or an exponent is refused for an integer
+     * @param isExact whether a number with a point or an exponent is rejected for an integer
      * @param skipsGetters whether a collection or map with neither a setter nor a field of its name is skipped. Otherwise
      *     the mapper may fill the object that the getter returns
      */
@@ -80,7 +80,7 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T>, StrictReader {
     /** Reads as the application's mapper would. Null if that mapper treats a {@code ZonedDateTime} like this codec. */
     abstract @Nullable T parseInMapperZone(String json) throws IOException;
 
-    /** Reads any JSON as maps, lists and exact numbers, whatever the mapper allows. Refuses duplicate properties. */
+    /** Reads any JSON as maps, lists and exact numbers, whatever the mapper allows. Rejects duplicate properties. */
     abstract @Nullable Object tree(String json) throws IOException;
 
     abstract MapperView view(Class<?> type) throws IOException;
@@ -194,7 +194,7 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T>, StrictReader {
         StrictJson.check(this, bytes);
     }
 
-    /** Jackson would refuse 19.0 for an integer too. */
+    /** Jackson would reject 19.0 for an integer too. */
     private void requireNoFractionLost(String json) throws IOException {
         try {
             parse(JsonTokens.normalized(json), true);
@@ -240,7 +240,9 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T>, StrictReader {
         return this;
     }
 
-    /** Does not refuse, because the application must still start, and cancel what it has stored with this type. */
+    /**
+     * Does not fail at startup, because the application must still start, and cancel what it has stored with this type.
+     */
     private void warn(Class<?> type, boolean canCreate) {
         ClassLayout layout = layout(type);
         if (!canCreate && !layout.hasOwnFormat()) {
@@ -252,7 +254,7 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T>, StrictReader {
         }
     }
 
-    /** Does not refuse, because most applications need only the instant. */
+    /** Does not fail at startup, because most applications need only the instant. */
     final void warnOfLostZone(String property) {
         if (lostZones.add(property)) {
             log.warn(

@@ -20,7 +20,7 @@ import java.util.regex.Pattern;
 
 /** Finds the names and numbers in JSON texts. Numbers are compared by their decimal values. */
 final class JsonTokens {
-    /** Numbers with more characters are ignored. Jackson refuses them, and {@link BigDecimal} would be slow on them. */
+    /** Numbers with more characters are ignored. Jackson rejects them, and {@link BigDecimal} would be slow on them. */
     private static final int MAX_DIGITS = 1000;
 
     private static final Pattern NUMBER = Pattern.compile("-?\\d++(\\.\\d++)?([eE][+-]?\\d{1,9})?");

@@ -91,7 +91,7 @@ record ProtobufCodec<M extends MessageLite>(Parser<? extends MessageLite> parser
             return !(empty instanceof GeneratedMessageLite) && empty instanceof Message full
                     ? Optional.of(full)
                     : Optional.empty();
-        } catch (InvalidProtocolBufferException e) { // only a parser of the application's own can refuse that
+        } catch (InvalidProtocolBufferException e) { // only a parser of the application's own can reject that
             return Optional.empty();
         }
     }

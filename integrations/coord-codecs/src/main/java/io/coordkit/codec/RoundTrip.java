@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Compares a value with the copy that was read from its JSON. Not thread-safe.
  *
- * <p>It compares fields, because {@code equals} may be missing or see only an id, and because the JSON does not show
+ * <p>It compares fields, because {@code equals} may be missing or see only an ID, and because the JSON does not show
  * what the mapper has left out. Only data counts. A collection or a number may arrive in another class, a time in
  * another zone, and an empty value as null.
  */

@@ -29,7 +29,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A value arrives as it was sent, or is refused with its class and property. */
+/** A value arrives as it was sent, or is rejected with its class and property. */
 @SuppressWarnings({"NullAway", "UnusedVariable", "UnusedMethod", "JavaUtilDate", "JdkObsolete", "ArrayRecordComponent"
 }) // as applications write them
 class ChangedValuesTest {

@@ -56,7 +56,7 @@ abstract class JsonCodecsContract {
 
     record Stored(double weight, Object tags, List<Integer> counts, Item item) {}
 
-    /** Other bytes would make a participant refuse a try that is repeated across an upgrade. */
+    /** Other bytes would make a participant refuse a try that is retried across an upgrade. */
     @Test
     void theBytes_stayTheSameInEveryReleaseAndJvm() {
         Stored value = new Stored(

@@ -24,7 +24,7 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** Each mapping and each kind of insert gets its id, keeps it, or is refused. */
+/** Each mapping and each kind of insert gets its ID, keeps it, or is rejected. */
 class GeneratedIdShapesTest {
     private final Coordkit kit = Coordkit.open(
             CoordkitConfig.fromMap(Map.of("coordkit.ids.parcel.type", "snowflake", "coordkit.ids.parcel.worker", "1")));

@@ -68,7 +68,7 @@ final class JtaShop implements AutoCloseable {
         return url;
     }
 
-    /** Returns the id of a new account. */
+    /** Returns the ID of a new account. */
     String account() {
         String id = UUID.randomUUID().toString();
         execute("INSERT INTO account VALUES (?, 0)", id);
@@ -79,7 +79,7 @@ final class JtaShop implements AutoCloseable {
         return sessions.getCurrentSession().find(Account.class, id);
     }
 
-    /** Handles a message in the inbox with this id: one effect on the entity, and then the rest. */
+    /** Handles a message in the inbox with this ID: one effect on the entity, and then the rest. */
     void once(String id, Inbox.Action rest) throws SQLException {
         kit.inbox(id).once("1", connection -> {
             entity(id).effects++;

@@ -162,7 +162,7 @@ public final class KafkaMessages {
      * partition, offset and timestamp. An inbox then notices if it is read twice, but not if it was sent twice.
      */
     public static String idOrPosition(ConsumerRecord<?, ?> record) {
-        // Offsets begin again in a topic that is created again. The name of a topic can be too long for an id.
+        // Offsets begin again in a topic that is created again. The name of a topic can be too long for an ID.
         return KafkaRecords.id(record)
                 .orElseGet(() -> UUID.nameUUIDFromBytes(record.topic().getBytes(UTF_8)) + "/" + record.partition() + "/"
                         + record.offset() + "/" + record.timestamp());

@@ -20,7 +20,7 @@ public interface MessageToRecord {
      * headers of the message} that the record lacks. It replaces {@code traceparent} and all {@code coordkit-} headers
      * with its own.
      *
-     * @throws Exception to have the message repeated later. Until then, the later messages of its key wait
+     * @throws Exception to have the message retried later. Until then, the later messages of its key wait
      */
     ProducerRecord<String, byte[]> apply(Message message) throws Exception;
 }

@@ -43,7 +43,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What arrives at a real broker, and what an operator sees if the broker refuses it. */
+/** What arrives at a real broker, and what an operator sees if the broker rejects it. */
 @Tag("extended")
 class KafkaMessagesTest extends OnBroker {
 

@@ -22,7 +22,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Publishes the events of locks, id generators, transactions, sagas and messages as Micrometer metrics. Pass it to
+ * Publishes the events of locks, ID generators, transactions, sagas and messages as Micrometer metrics. Pass it to
  * {@link io.coordkit.Coordkit#open(io.coordkit.CoordkitConfig, CoordObserver)} or to the builder of a client.
  *
  * <table>
@@ -35,7 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * family</td></tr>
  * <tr><td>{@code coordkit.lock.lost}</td><td>counter</td><td>locks that were lost while they were held</td><td>backend,
  * family</td></tr>
- * <tr><td>{@code coordkit.id.stalled}</td><td>timer</td><td>how long callers waited for an id, if they had to
+ * <tr><td>{@code coordkit.id.stalled}</td><td>timer</td><td>how long callers waited for an ID, if they had to
  * wait</td><td>tag, reason</td></tr>
  * <tr><td>{@code coordkit.id.regressions}</td><td>counter</td><td>how often the counter in an ID store went
  * back</td><td></td></tr>
@@ -50,7 +50,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * <p>The tag {@code backend} is the lock store, such as {@code redis}, or the kind of coordinator, such as {@code tcc}.
  * The tag {@code family} is the first part of a lock's name, up to a colon, a slash or the first word with a digit. For
  * {@code sku:4711} it is {@code sku}, and for {@code cart-ab3f} it is {@code cart}. The number of families is limited,
- * and further locks count as {@code other}. No tag contains the id of a transaction, a fencing token or a lock's
+ * and further locks count as {@code other}. No tag contains the ID of a transaction, a fencing token or a lock's
  * holder.
  *
  * <p>The metrics of sagas begin with {@code coordkit.saga}, and those of messages with {@code coordkit.outbox}. The page

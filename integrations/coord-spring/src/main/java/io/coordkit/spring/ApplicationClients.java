@@ -130,8 +130,8 @@ final class ApplicationClients {
     /** Is only loaded if {@code spring-jdbc} is on the class path. */
     private static final class Jdbc {
         /**
-         * Removes Spring's proxies for transactions. Coordkit's statements join no transaction, and its parts share
-         * their spare connections only if they have the pool itself.
+         * Removes Spring's proxies for transactions. Coordkit's statements join no transaction, and its components
+         * share their reserved connections only if they have the pool itself.
          *
          * @param isJoining whether they do join transactions. Managers bind those to the lazy proxy, so that one stays
          */

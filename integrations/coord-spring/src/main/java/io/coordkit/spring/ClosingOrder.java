@@ -28,7 +28,8 @@ import org.springframework.util.ClassUtils;
 
 /**
  * Makes Spring close the beans of Coordkit's types as late as possible: first the sagas and the coordinators of
- * transactions, then the participants, the outbox, the ids and the locks. Only the beans that they need are closed later.
+ * transactions, then the participants, the outbox, the IDs and the locks. Only the beans that they need are closed
+ * later.
  *
  * <p>Spring destroys a bean before the beans that it depends on. But it does not know that a bean has locked methods,
  * or what the tasks of an executor use. So when the context begins to close, this class adds the missing dependencies.
@@ -145,8 +146,8 @@ final class ClosingOrder implements ApplicationListener<ContextClosedEvent>, Sma
     }
 
     /**
-     * Spring Data Redis closes its client in phase 0, before any bean is destroyed. So locks and ids that the application
-     * has built on that client are closed now.
+     * Spring Data Redis closes its client in phase 0, before any bean is destroyed. So locks and IDs that the
+     * application has built on that client are closed now.
      */
     @Override
     public void stop() {

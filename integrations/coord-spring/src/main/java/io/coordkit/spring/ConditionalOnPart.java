@@ -6,7 +6,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 import org.springframework.context.annotation.Conditional;
 
-/** Matches if the application has properties for a part of Coordkit, and has not switched Coordkit off. */
+/** Matches if the application has properties for a component of Coordkit, and has not switched Coordkit off. */
 @Target({ElementType.TYPE, ElementType.METHOD})
 @Retention(RetentionPolicy.RUNTIME)
 @ConditionalOnCoordkit

@@ -21,7 +21,7 @@ import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
 
 /**
- * The Spring Boot Actuator endpoint {@code coordkit}. It shows locks, ids, and unfinished transactions, sagas and
+ * The Spring Boot Actuator endpoint {@code coordkit}. It shows locks, IDs, and unfinished transactions, sagas and
  * messages. It also releases locks and retries transactions, but only if the application sets
  * {@code management.endpoint.coordkit.access} to {@code unrestricted}.
  */
@@ -44,7 +44,7 @@ public final class CoordkitEndpoint {
     }
 
     /**
-     * Returns up to 100 names of locks, the tags of all ids, and up to 100 unfinished transactions of each kind.
+     * Returns up to 100 names of locks, the tags of all IDs, and up to 100 unfinished transactions of each kind.
      * For sagas and for messages, it returns up to 100 unfinished ones, and the causes of those that need attention. If
      * a store does not answer, the error message takes the place of its part.
      */
@@ -96,7 +96,7 @@ public final class CoordkitEndpoint {
      * Acts on a lock or a transaction.
      *
      * @param action {@code release-lock}, or {@code retry-transaction} for one that needs attention
-     * @param name the name of the lock, or the id of the transaction
+     * @param name the name of the lock, or the ID of the transaction
      * @param reason for the log and for the lock's holder
      * @return whether anything was done
      */

@@ -24,7 +24,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Opens the locks, the id generators and the coordinators of an application, each from its own properties. So each of
+ * Opens the locks, the ID generators and the coordinators of an application, each from its own properties. So each of
  * them is a bean that the application can replace.
  */
 final class CoordkitParts {
@@ -124,7 +124,7 @@ final class CoordkitParts {
                 : null;
     }
 
-    /** The stores of the parts that are open so far. */
+    /** The stores of the components that are open so far. */
     Stores stores() {
         return stores;
     }
@@ -134,8 +134,8 @@ final class CoordkitParts {
     }
 
     /**
-     * Describes the application, with the clients of one part. Beans are found on this thread, because the one that opens
-     * the part would wait for Spring's lock.
+     * Describes the application, with the clients of one component. Beans are found on this thread, because the one
+     * that opens the component would wait for Spring's lock.
      *
      * @param bean the name of the bean that is created
      */

@@ -12,7 +12,7 @@ import org.springframework.boot.context.properties.ConfigurationProperties;
  * it. Their {@code toString} methods hide passwords and secrets.
  *
  * @param locks settings of locks
- * @param ids settings of id generators by tag
+ * @param ids settings of ID generators by tag
  * @param tcc settings of Try-Confirm-Cancel transactions
  * @param twoPhase settings of two-phase commit
  */
@@ -50,7 +50,7 @@ public record CoordkitProperties(
     }
 
     /**
-     * Settings of one id generator.
+     * Settings of one ID generator.
      *
      * @param type The kind of generator
      * @param store The store that allocates ID segments

@@ -13,7 +13,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.orm.jpa.AbstractEntityManagerFactoryBean;
 
 /**
- * Passes the id generators of the application to each of its entity manager factories. Thread-safe.
+ * Passes the ID generators of the application to each of its entity manager factories. Thread-safe.
  *
  * <p>Hibernate gets placeholders, so that it does not depend on the generators. The generators wait for the database to
  * be initialized, and with {@code spring.jpa.defer-datasource-initialization} that includes the start of Hibernate.

@@ -25,7 +25,8 @@ import org.springframework.boot.web.servlet.FilterRegistrationBean;
 import org.springframework.core.env.Environment;
 
 /**
- * The one URL at which the application serves its participants and destinations, and answers inquiries. Thread-safe.
+ * The one URL at which the application serves its participants and destinations, and answers outcome queries.
+ * Thread-safe.
  *
  * <p>It is the first filter of that URL, and never calls the next one. So Spring Security and the application's filters
  * need no rule for it. A security chain of our own would switch off Spring Boot's default chain. A servlet of our own

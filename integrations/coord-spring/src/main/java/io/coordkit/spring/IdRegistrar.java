@@ -13,7 +13,7 @@ import org.springframework.core.env.Environment;
 import org.springframework.core.type.AnnotationMetadata;
 
 /**
- * Registers a bean for each tag of ids that has properties. For the tag {@code order}, the bean is called
+ * Registers a bean for each tag of IDs that has properties. For the tag {@code order}, the bean is called
  * {@code orderIds} and has the qualifier {@code order}. If the application has a bean of that name, it replaces this
  * one.
  */

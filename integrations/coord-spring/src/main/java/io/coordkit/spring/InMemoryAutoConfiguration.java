@@ -42,7 +42,7 @@ class InMemoryAutoConfiguration {
     }
 
     static final class Counters {
-        /** Begins at the time, so that the ids differ from fixed test data, and from those of earlier contexts. */
+        /** Begins at the time, so that the IDs differ from fixed test data, and from those of earlier contexts. */
         IdGenerator ids(String tag, String bean) {
             return new Counter(tag, new AtomicLong(ChronoUnit.MICROS.between(Instant.EPOCH, Instant.now())));
         }

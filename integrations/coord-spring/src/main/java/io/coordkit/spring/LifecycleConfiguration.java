@@ -85,7 +85,7 @@ class LifecycleConfiguration {
         return beans -> IdRegistrar.addAliases(beans, beans.getBean(Environment.class));
     }
 
-    /** Lets all parts run the application's code with its transaction managers. */
+    /** Lets all components run the application's code with its transaction managers. */
     @Configuration(proxyBeanMethods = false)
     @ConditionalOnClass(name = "org.springframework.jdbc.datasource.ConnectionHolder")
     static class WithJdbc {
@@ -97,7 +97,7 @@ class LifecycleConfiguration {
             return new ApplicationManagers(beans, beans.getBean("coordkitWork", ApplicationWork.class));
         }
 
-        /** The managers must be known before any bean can open a part. */
+        /** The managers must be known before any bean can open a component. */
         @Bean
         @DependsOn(MANAGERS)
         @Role(BeanDefinition.ROLE_INFRASTRUCTURE)

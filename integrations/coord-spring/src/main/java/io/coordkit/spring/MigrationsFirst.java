@@ -24,9 +24,9 @@ import org.springframework.beans.factory.config.InstantiationAwareBeanPostProces
 
 /**
  * Runs Flyway, Liquibase and Spring's SQL scripts before a bean is created that may create Coordkit's tables. Flyway
- * refuses a schema that is not empty, or skips the first migration.
+ * rejects a schema that is not empty, or skips the first migration.
  *
- * <p>A migration may itself need locks or ids. With a declared dependency, such an application would not start. So this
+ * <p>A migration may itself need locks or IDs. With a declared dependency, such an application would not start. So this
  * class requests the migrations itself, and continues without them if that leads to a cycle.
  *
  * <p>Without {@link AopInfrastructureBean}, Spring would create all advisors, and their beans, too early. Thread-safe.

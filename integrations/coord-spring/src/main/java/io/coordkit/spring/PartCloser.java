@@ -19,7 +19,7 @@ final class PartCloser implements DestructionAwareBeanPostProcessor {
         this.work = work;
     }
 
-    /** As a bean, the closer would miss a part that another post-processor needs. */
+    /** As a bean, the closer would miss a component that another post-processor needs. */
     static PartCloser addTo(ConfigurableListableBeanFactory beans, ApplicationWork work) {
         PartCloser closer = new PartCloser(work);
         beans.addBeanPostProcessor(closer);

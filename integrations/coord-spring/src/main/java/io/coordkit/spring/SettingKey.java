@@ -14,7 +14,7 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.source.ConfigurationPropertyName;
 
 /**
- * The key of a declared setting. Some keys contain a name that the application chooses, such as the tag of ids.
+ * The key of a declared setting. Some keys contain a name that the application chooses, such as the tag of IDs.
  *
  * @param start the whole key, or the part before the chosen name
  * @param end the part after the chosen name, which may be empty. Null if the key has no such name

@@ -71,7 +71,7 @@ final class SettingSource {
         return settings;
     }
 
-    /** Returns the tags of the ids that have properties. */
+    /** Returns the tags of the IDs that have properties. */
     static Set<String> tags(Environment environment) {
         SettingSource source = new SettingSource((ConfigurableEnvironment) environment);
         return new TreeSet<>(source.names("coordkit.ids", false).keySet());

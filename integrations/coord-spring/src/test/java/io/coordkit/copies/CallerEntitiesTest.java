@@ -51,7 +51,7 @@ import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** A request with open-in-view loads an order, runs own writes, and then notes a receipt. */
+/** A request with open-in-view loads an order, runs local work, and then notes a receipt. */
 @Tag("extended")
 class CallerEntitiesTest {
     private static AnnotationConfigApplicationContext application;

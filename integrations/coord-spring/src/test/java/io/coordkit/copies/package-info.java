@@ -1,4 +1,4 @@
-/** The copies of entities that a caller of own writes has. */
+/** The copies of entities that a caller of local work has. */
 @NullMarked
 package io.coordkit.copies;
 

@@ -32,7 +32,7 @@ import org.springframework.context.annotation.Import;
 @Import(Accounting.V1__Tables.class)
 class Accounting {
 
-    /** Starts it on a new database. The properties choose the libraries and the ids. */
+    /** Starts it on a new database. The properties choose the libraries and the IDs. */
     static ConfigurableApplicationContext start(String... properties) {
         return new SpringApplicationBuilder(Accounting.class)
                 .web(WebApplicationType.NONE)
@@ -72,7 +72,7 @@ class Accounting {
         Long id;
     }
 
-    /** Has the annotation on its getter, and a primitive id. */
+    /** Has the annotation on its getter, and a primitive ID. */
     @Entity(name = "receipt")
     static class Receipt {
         private long id;

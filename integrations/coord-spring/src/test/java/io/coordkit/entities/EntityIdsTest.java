@@ -31,7 +31,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** Entities of Hibernate and MyBatis-Plus get their ids from the starter. */
+/** Entities of Hibernate and MyBatis-Plus get their IDs from the starter. */
 @Isolated("MyBatis-Plus keeps the generator in a static field")
 @Tag("slow")
 @Tag("extended")

@@ -1,4 +1,4 @@
-/** Tests of ids for entities. They are outside of {@code io.coordkit.spring}, where other tests look for entities. */
+/** Tests of IDs for entities. They are outside of {@code io.coordkit.spring}, where other tests look for entities. */
 @NullMarked
 package io.coordkit.entities;
 

@@ -17,7 +17,7 @@ import org.springframework.context.annotation.Bean;
 class EntityIdsExample {
 
     @Entity
-    @SuppressWarnings("NullAway.Init") // Hibernate sets the id
+    @SuppressWarnings("NullAway.Init") // Hibernate sets the ID
     static class Invoice {
         @Id
         @GeneratedId("invoice")

@@ -185,7 +185,7 @@ abstract class BeanContract extends ParticipantContract {
         return () -> other.rollback().close();
     }
 
-    /** MariaDB rolls back the guard's row and continues in a new transaction. PostgreSQL refuses all that follows. */
+    /** MariaDB rolls back the guard's row and continues in a new transaction. PostgreSQL rejects all that follows. */
     @Test
     void stepThatCatchesADeadlock_takesEffectOnce() {
         List<Calls> both = List.of(new Calls(stock(), "home"), new Calls(stock(), "home"));

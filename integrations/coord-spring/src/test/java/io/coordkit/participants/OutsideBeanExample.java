@@ -8,7 +8,7 @@ import java.time.Duration;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
-/** The participant with outside calls in {@code docs/guides/outside-calls.md}. */
+/** The participant with external calls in {@code docs/guides/outside-calls.md}. */
 @Configuration(proxyBeanMethods = false)
 class OutsideBeanExample {
     @Bean

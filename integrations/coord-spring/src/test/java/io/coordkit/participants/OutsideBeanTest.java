@@ -29,7 +29,7 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** A bean of the type {@link ParticipantSteps} is a participant with outside calls. */
+/** A bean of the type {@link ParticipantSteps} is a participant with external calls. */
 class OutsideBeanTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
 

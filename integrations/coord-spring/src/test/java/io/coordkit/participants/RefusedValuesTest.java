@@ -64,7 +64,7 @@ class RefusedValuesTest {
             "participants.* logs.x.url=https://SERVER");
 
     static Stream<Arguments> wrongValues() {
-        // Spring starts slowly. So it gets only the first key of each type in each part.
+        // Spring starts slowly. So it gets only the first key of each type in each component.
         Set<String> kinds = new HashSet<>();
         Stream<Arguments> declared = DeclaredSettings.all().entrySet().stream()
                 .filter(row -> !row.getKey().matches(FREE_TEXTS))

@@ -31,7 +31,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Own writes and inboxes inside a transaction of the caller that is not among Spring's resources. */
+/** Local work and inboxes inside a transaction of the caller that is not among Spring's resources. */
 @CoordkitServers
 @Tag("one-boot")
 @Tag("extended")

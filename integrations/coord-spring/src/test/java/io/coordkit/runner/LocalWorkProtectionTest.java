@@ -61,7 +61,7 @@ import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** Own writes have the caller's thread and tenant, but not its transaction, and they do not wait for ever. */
+/** Local work has the caller's thread and tenant, but not its transaction, and does not wait for ever. */
 @Tag("one-boot")
 @Tag("extended")
 @CoordkitServers
@@ -250,7 +250,7 @@ class LocalWorkProtectionTest {
                             : "CREATE TABLE sale (tenant TEXT DEFAULT current_setting('app.tenant'))");
             try (Tcc tcc = TccCoordinator.builder().log(SqlTxnLog.using(source)).open()) {
                 List<Connection> held = new ArrayList<>();
-                while (held.size() < (isInTransaction ? 3 : 4)) { // two are spare
+                while (held.size() < (isInTransaction ? 3 : 4)) { // two are reserved
                     held.add(pool.getConnection());
                 }
                 ThrowingCallable sale =
@@ -285,7 +285,7 @@ class LocalWorkProtectionTest {
                     .open()) {
                 Tcc tcc = kit.tcc();
                 List<Connection> held = new ArrayList<>();
-                while (autoCommit && held.size() < 4) { // two are spare
+                while (autoCommit && held.size() < 4) { // two are reserved
                     held.add(pool.getConnection());
                 }
                 CompletableFuture.delayedExecutor(LIMIT.toSeconds(), TimeUnit.SECONDS)

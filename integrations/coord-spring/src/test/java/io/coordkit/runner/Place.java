@@ -88,7 +88,7 @@ enum Place {
         this.row = row;
     }
 
-    /** Runs the script with this id. Returns only if Coordkit reports a commit. */
+    /** Runs the script with this ID. Returns only if Coordkit reports a commit. */
     abstract void call(Shop shop, String id) throws SQLException, InterruptedException;
 
     /** Whether Coordkit's row is committed. */

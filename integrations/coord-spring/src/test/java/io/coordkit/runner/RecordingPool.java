@@ -32,7 +32,7 @@ final class RecordingPool extends HikariDataSource {
                         return System.identityHashCode(proxy) == System.identityHashCode(first);
                     }
                     if (method.getName()
-                            .equals("setNetworkTimeout")) { // each use of a spare connection begins with this
+                            .equals("setNetworkTimeout")) { // each use of a reserved connection begins with this
                         sent.words().clear();
                     }
                     String sql = first instanceof String text ? text : prepared;

@@ -85,7 +85,7 @@ class RunnerSurroundingsTest {
         SHOPS.clear();
     }
 
-    /** Own writes look for a decision, limit their silence, check their constraints, and insert under their role. */
+    /** Local work looks for a decision, limits its silence, checks its constraints, and inserts under its role. */
     @ParameterizedTest
     @CsvSource({
         "TCC_STEP, INSERT",

@@ -237,7 +237,7 @@ final class Shop implements AutoCloseable {
         return "UPDATE account SET effects = effects + 1 WHERE id = '" + id + "'";
     }
 
-    /** Returns the id of a new account. */
+    /** Returns the ID of a new account. */
     String account() {
         String id = UUID.randomUUID().toString();
         outside.update("INSERT INTO account VALUES (?, 0)", id);

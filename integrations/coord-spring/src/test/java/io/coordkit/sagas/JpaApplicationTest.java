@@ -81,7 +81,7 @@ class JpaApplicationTest extends TransactionsContract {
             return message -> {};
         }
 
-        /** Removes its ids at the end of a span, as the tracer for OpenTelemetry does. */
+        /** Removes its IDs at the end of a span, as the tracer for OpenTelemetry does. */
         @Bean
         ObservationHandler<Observation.Context> tracer() {
             return new ObservationHandler<>() {

@@ -24,7 +24,7 @@ class Scripts {
         Objects.requireNonNull(sagas);
     }
 
-    /** @param cue the text of a message, or a saga's id and the name of an action or a compensation */
+    /** @param cue the text of a message, or a saga's ID and the name of an action or a compensation */
     void on(String cue, Runnable script) {
         scripts.put(cue, script);
     }

@@ -13,7 +13,7 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Druid's filter "wall" refuses statements that look like SQL injection to it. */
+/** Druid's filter "wall" rejects statements that look like SQL injection to it. */
 @Tag("platform")
 @Tag("one-boot")
 class DruidTest {

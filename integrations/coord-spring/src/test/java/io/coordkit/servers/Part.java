@@ -44,7 +44,7 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.jdbc.core.JdbcTemplate;
 
-/** The parts that send SQL through a pool, each with its usual work. */
+/** The components that send SQL through a pool, each with its usual work. */
 enum Part {
     LOCKS {
         @Override
@@ -141,7 +141,7 @@ enum Part {
     static final Duration WAIT = Duration.ofMinutes(1);
     static final ParticipantType<String, Void> STOCK = ParticipantType.of("stock", Codec.text());
 
-    /** Opens the part on an empty database, repeats its work, and checks the result. */
+    /** Opens the component on an empty database, repeats its work, and checks the result. */
     abstract void check(DataSource pool, int rounds) throws Exception;
 
     static GuardedParticipant openStock(DataSource pool) {

@@ -1,4 +1,4 @@
-/** Tests of all parts together on unusual servers and pools. */
+/** Tests of all components together on unusual servers and pools. */
 @NullMarked
 package io.coordkit.servers;
 

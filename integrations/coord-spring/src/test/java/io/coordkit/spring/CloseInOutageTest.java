@@ -27,7 +27,9 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.util.TestPropertyValues;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 
-/** The starter and a kit from settings close in time while their database is silent. They share one wait. */
+/**
+ * The starter and a Coordkit instance from settings close in time while their database is silent. They share one wait.
+ */
 @Tag("one-boot")
 @Tag("extended")
 class CloseInOutageTest {

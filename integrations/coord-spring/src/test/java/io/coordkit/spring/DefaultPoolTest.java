@@ -42,7 +42,7 @@ import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** All parts share a pool of 10, behind a wrapper such as that of a SQL logger. */
+/** All components share a pool of 10, behind a wrapper such as that of a SQL logger. */
 @Tag("extended")
 class DefaultPoolTest {
     private static final Duration MAX_WAIT = Duration.ofSeconds(25);

@@ -23,7 +23,7 @@ import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.boot.test.util.TestPropertyValues;
 
-/** What the health says while parts cannot work. */
+/** What the health says while components cannot work. */
 @Tag("slow")
 @Tag("one-boot")
 @Tag("extended")

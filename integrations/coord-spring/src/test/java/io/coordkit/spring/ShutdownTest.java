@@ -36,7 +36,7 @@ import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.scheduling.concurrent.ThreadPoolTaskExecutor;
 
-/** Locks, ids and transactions work as long as any code of the application runs. */
+/** Locks, IDs and transactions work as long as any code of the application runs. */
 @Tag("extended")
 class ShutdownTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);

@@ -80,7 +80,7 @@ class HookBeanTest {
                 .hasMessage("too expensive");
     }
 
-    /** Only Hibernate knows the schema here, so a spare connection of the bare pool would have the wrong one. */
+    /** Only Hibernate knows the schema here, so a reserved connection of the bare pool would have the wrong one. */
     @Test
     void stepWithoutEntities_waitsForHibernatesConnection_ifThePoolIsExhausted() throws Exception {
         try (TenantDatabase database = new TenantDatabase(Separation.SCHEMAS);

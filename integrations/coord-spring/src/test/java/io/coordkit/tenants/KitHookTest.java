@@ -184,7 +184,7 @@ class KitHookTest {
         assertThat(database.bookings()).containsExactly("north has north note");
     }
 
-    /** Without the hook, one more step would pass the stalled ones, on the spare connection. */
+    /** Without the hook, one more step would pass the stalled ones, on the reserved connection. */
     @Test
     void stalledStepsBehindAWrapper_leaveTheApplicationAConnection() throws Exception {
         CountDownLatch end = new CountDownLatch(1);

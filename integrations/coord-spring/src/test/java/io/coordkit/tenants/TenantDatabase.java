@@ -60,7 +60,7 @@ final class TenantDatabase implements AutoCloseable {
         }
     }
 
-    /** Each row as its owner in the database and its id. */
+    /** Each row as its owner in the database and its ID. */
     List<String> bookings() {
         return superuser.query("SELECT concat(tenant, ' has ', id) FROM booking", (row, number) -> row.getString(1));
     }
@@ -73,7 +73,7 @@ final class TenantDatabase implements AutoCloseable {
                         .toList());
     }
 
-    /** Holds all connections except the spare ones, while the work starts and for a second more. */
+    /** Holds all connections except the reserved ones, while the work starts and for a second more. */
     <T> T withoutConnections(Supplier<T> start) throws SQLException, InterruptedException {
         List<Connection> held = new ArrayList<>();
         try {

@@ -55,7 +55,7 @@ final class EtcdAdminTransactions {
     }
 
     /**
-     * Marks the key of a lock's holder with the reason for a forced release. Renewals by this holder are then refused.
+     * Marks the key of a lock's holder with the reason for a forced release. Renewals by this holder are then rejected.
      * The key still belongs to the same lease. Does nothing if the key has changed since it was read.
      */
     CompletableFuture<TxnResponse> revoke(KeyValue holder, String reason) {

@@ -35,7 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * itself. To prevent this, a request also repeats a release of the same mutex that has no answer yet.
  *
  * <p>Two candidates for one mutex never enter in the same transaction, because their order comes from its revision. If
- * etcd refuses a transaction, each change is sent alone and without a baton, because only one of them may be at fault.
+ * etcd rejects a transaction, each change is sent alone and without a baton, because only one of them may be at fault.
  * Thread-safe.
  */
 final class EtcdGroupCommit {
@@ -107,7 +107,7 @@ final class EtcdGroupCommit {
 
     /**
      * Returns the release that the request must repeat. A release of the same key is only a needless repetition, and
-     * etcd would refuse a transaction that changes a key twice.
+     * etcd would reject a transaction that changes a key twice.
      */
     private Optional<Change> releaseBefore(Change request) {
         return Optional.ofNullable(releasing.get(request.queue()))

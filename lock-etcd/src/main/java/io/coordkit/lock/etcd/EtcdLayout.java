@@ -11,7 +11,7 @@ import java.util.HexFormat;
  * The names of the keys in etcd. This is version 1 of the layout. All processes that use the same etcd must use the
  * same names, whatever their version of Coordkit.
  *
- * <p>In the table, a <em>candidate</em> is a lock request. Its id is {@code LEASE.N}. {@code LEASE} is the id of an
+ * <p>In the table, a <em>candidate</em> is a lock request. Its ID is {@code LEASE.N}. {@code LEASE} is the ID of an
  * etcd lease in 16 hexadecimal digits. {@code N} is a number that no other request under this lease has at the same
  * time, but later requests for mutexes can have it again. A <em>grant</em> is the number that a candidate gets when it
  * acquires the lock.
@@ -128,7 +128,7 @@ record EtcdLayout(String root) {
         return new String(bytes, slash + 1, length, StandardCharsets.UTF_8);
     }
 
-    /** Returns the id of the candidate, {@code LEASE.N}, from its key. */
+    /** Returns the ID of the candidate, {@code LEASE.N}, from its key. */
     static String candidateOf(ByteSequence key) {
         String text = key.toString(StandardCharsets.UTF_8);
         return text.substring(text.lastIndexOf('/') + 1);

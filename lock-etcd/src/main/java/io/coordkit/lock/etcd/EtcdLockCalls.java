@@ -8,10 +8,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
 /**
- * Calls etcd with a time limit. If there is no answer, the call is repeated, and the client library then uses another
- * member of the cluster. So every call must be safe to repeat, except those made with {@link #callOnce}. Thread-safe.
+ * Calls etcd with a timeout. If there is no answer, the call is retried, and the client library then uses another
+ * member of the cluster. So every call must be safe to retry, except those made with {@link #callOnce}. Thread-safe.
  *
- * @param limit how long to wait for an answer before the call is repeated
+ * @param limit how long to wait for an answer before the call is retried
  * @param timeouts ends the calls after this time
  */
 record EtcdLockCalls(Duration limit, CallTimeouts timeouts) {
@@ -25,7 +25,7 @@ record EtcdLockCalls(Duration limit, CallTimeouts timeouts) {
     }
 
     /**
-     * Returns time limits for locks with the given TTL. They are long enough for a busy etcd, and short enough to try
+     * Returns timeouts for locks with the given TTL. They are long enough for a busy etcd, and short enough to try
      * another member within the TTL.
      */
     static EtcdLockCalls within(Duration ttl) {
@@ -51,7 +51,7 @@ record EtcdLockCalls(Duration limit, CallTimeouts timeouts) {
     }
 
     /**
-     * As {@link #call}, but with only one attempt. For calls that would return another answer if they were repeated.
+     * As {@link #call}, but with only one attempt. For calls that would return another answer if they were retried.
      */
     <T> CompletableFuture<T> callOnce(String what, Supplier<CompletableFuture<T>> attempt) {
         return call(what, 1, attempt);

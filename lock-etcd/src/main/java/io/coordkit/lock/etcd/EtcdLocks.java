@@ -17,7 +17,7 @@ import io.etcd.jetcd.Client;
  * locks survive the loss of one member.
  *
  * <p>Processes get a lock in the order of their requests. With {@link LockOptions#fair}, this holds for each single
- * waiter. Each holder gets a fencing token, with which the guarded data can refuse writes of older holders. The token
+ * waiter. Each holder gets a fencing token, with which the guarded data can reject writes of older holders. The token
  * is made from etcd's revision number, so it is greater than all earlier tokens of that lock name.
  *
  * <h2>What is not promised</h2>
@@ -27,7 +27,7 @@ import io.etcd.jetcd.Client;
  *       {@link LockOptions#fair} is set. Without it, a process queues only once for all its threads, and hands the lock
  *       over among them first
  *   <li>If etcd is restored from a backup or rebuilt, fencing tokens start again from lower numbers, and fences can
- *       refuse them. Then raise the era, a number in the configuration of your fences. With a higher era, fences accept
+ *       reject them. Then raise the era, a number in the configuration of your fences. With a higher era, fences accept
  *       lower tokens
  *   <li>Two clients can hold the same lock if the clocks of client and server run at different speeds. Check the
  *       fencing token where the data is written
@@ -46,7 +46,7 @@ import io.etcd.jetcd.Client;
  *
  * <p>{@code docs/reference/settings.md} lists the settings below {@code coordkit.locks}.
  *
- * <p>If the server's {@code --max-txn-ops} is below 128, etcd may refuse a transaction as too large. The client then
+ * <p>If the server's {@code --max-txn-ops} is below 128, etcd may reject a transaction as too large. The client then
  * sends smaller ones by itself.
  *
  * <p>The returned clients are thread-safe.

@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * Keeps the key of a held mutex without renewals. For each new end, the key moves to a new lease of etcd that nobody
- * keeps alive. Three rules make late and repeated calls harmless:
+ * keeps alive. Three rules make late and duplicate calls harmless:
  *
  * <ul>
  *   <li>A move names the revisions at which the key was created and last changed. It changes the key, so after it, no
@@ -87,7 +87,7 @@ final class EtcdOwnLease {
                         : failure);
     }
 
-    /** Deletes the key and its leases. May be repeated at any time. */
+    /** Deletes the key and its leases. May be retried at any time. */
     CompletableFuture<Void> release() {
         return session.calls()
                 .call("release", () -> etcd.delete(key, createdAt))
@@ -98,7 +98,7 @@ final class EtcdOwnLease {
         return revoke(leases.stream().filter(lease -> lease != current).toList());
     }
 
-    /** Never fails, because these leases block nothing. A failed revocation is repeated with the next one. */
+    /** Never fails, because these leases block nothing. A failed revocation is retried with the next one. */
     private CompletableFuture<Void> revoke(List<Long> unused) {
         return CompletableFuture.allOf(unused.stream()
                 .map(lease -> session.revoke(lease).handle((done, failure) -> failure == null && leases.remove(lease)))

@@ -27,11 +27,11 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>To prevent this, an entry that is removed while a put has no answer also writes a second key, the tombstone. The
  * put takes effect only if there is no tombstone. The tombstone belongs to the same lease. So it exists as long as the
- * lease, and after that etcd refuses the put. {@link EtcdStrayKeys} deals with duplicates that the client does not
+ * lease, and after that etcd rejects the put. {@link EtcdStrayKeys} deals with duplicates that the client does not
  * know about.
  *
  * <p>Never call {@link #request} and {@link #remove} at the same time. A removal that etcd has not confirmed may be
- * repeated at any time.
+ * retried at any time.
  */
 final class EtcdQueueEntry {
     private enum Stage {

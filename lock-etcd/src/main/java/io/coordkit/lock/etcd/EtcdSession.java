@@ -97,12 +97,12 @@ final class EtcdSession {
         return inbox;
     }
 
-    /** The id of the lease. Completes when etcd has granted the lease. */
+    /** The ID of the lease. Completes when etcd has granted the lease. */
     CompletableFuture<Long> lease() {
         return lease;
     }
 
-    /** Whether this session has the lease with the given id. */
+    /** Whether this session has the lease with the given ID. */
     boolean has(long id) {
         return lease.isDone() && !lease.isCompletedExceptionally() && lease.join() == id;
     }
@@ -234,7 +234,7 @@ final class EtcdSession {
     }
 
     /**
-     * Registers an entry whose removal etcd has not confirmed. The removal is repeated after the next keep-alive.
+     * Registers an entry whose removal etcd has not confirmed. The removal is retried after the next keep-alive.
      * Otherwise the key of this entry would exist as long as the shared lease.
      */
     void retryRemoval(EtcdQueueEntry entry) {

@@ -26,7 +26,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 
 /**
- * The calls that lock requests make to etcd. Each call is one transaction that can be repeated safely. A candidate is
+ * The calls that lock requests make to etcd. Each call is one transaction that can be retried safely. A candidate is
  * the entry of a lock request in the lock's queue. Thread-safe.
  */
 final class EtcdTransactions {
@@ -60,7 +60,7 @@ final class EtcdTransactions {
      */
     CompletableFuture<List<TxnResponse>> change(List<CreatedKey> leaving, List<EtcdKeys> entering, long lease) {
         List<Op> steps = new ArrayList<>();
-        Set<Long> receivers = new HashSet<>(); // etcd refuses a transaction that writes an inbox twice
+        Set<Long> receivers = new HashSet<>(); // etcd rejects a transaction that writes an inbox twice
         for (CreatedKey key : leaving) {
             steps.add(deletion(key, key.baton().filter(baton -> receivers.add(EtcdLayout.leaseOf(baton.key())))));
         }
@@ -273,7 +273,7 @@ final class EtcdTransactions {
         return mostSteps.get();
     }
 
-    /** Lowers {@link #mostSteps} and returns true if etcd has refused a transaction as too large. */
+    /** Lowers {@link #mostSteps} and returns true if etcd has rejected a transaction as too large. */
     boolean learnFrom(Throwable failure, int steps) {
         boolean tooLarge = EtcdFailures.isTooLarge(failure);
         if (tooLarge) {

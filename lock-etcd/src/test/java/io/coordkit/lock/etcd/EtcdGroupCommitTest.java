@@ -96,7 +96,7 @@ class EtcdGroupCommitTest {
         assertThat(revision(queues.enter(keys, lease))).isGreaterThan(first);
     }
 
-    /** A client can repeat a release whose answer was lost, and so can the network. */
+    /** A client can retry a release whose answer was lost, and so can the network. */
     @Test
     void repeatedRelease_doesNotAffectLaterCandidateWithSameKey() throws Exception {
         EtcdKeys keys = next("sku");
@@ -107,7 +107,7 @@ class EtcdGroupCommitTest {
         assertThat(revision(queues.enter(keys, lease))).isEqualTo(second).isGreaterThan(first);
     }
 
-    /** etcd refuses a transaction that deletes a key and creates it. */
+    /** etcd rejects a transaction that deletes a key and creates it. */
     @Test
     void unansweredRepetitionOfRelease_doesNotPreventLaterCandidateWithSameKey() throws Exception {
         EtcdKeys keys = next("sku");

@@ -26,7 +26,7 @@ import java.util.stream.Collectors;
 
 /** Reads and changes etcd's data directly, without the lock client. */
 final class EtcdInspector implements AutoCloseable {
-    /** jetcd lacks this call. It has no parameters, and returns a list (field 2) of records with an id (field 1). */
+    /** jetcd lacks this call. It has no parameters, and returns a list (field 2) of records with an ID (field 1). */
     private static final MethodDescriptor<Empty, Empty> LEASES = MethodDescriptor.<Empty, Empty>newBuilder()
             .setType(MethodDescriptor.MethodType.UNARY)
             .setFullMethodName("etcdserverpb.Lease/LeaseLeases")

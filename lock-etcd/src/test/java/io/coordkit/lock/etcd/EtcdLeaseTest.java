@@ -62,7 +62,7 @@ class EtcdLeaseTest {
         return EtcdLocks.connect("etcd://" + server.address(), LockOptions.DEFAULTS.withTtl(ttl), CoordObserver.NONE);
     }
 
-    /** Counts keep-alive calls. A call that is repeated because etcd has not answered counts once. */
+    /** Counts keep-alive calls. A call that is retried because etcd has not answered counts once. */
     private static final class KeepAlives implements ClientInterceptor {
         private final AtomicInteger count = new AtomicInteger();
         private final AtomicBoolean unanswered = new AtomicBoolean();

@@ -10,7 +10,7 @@ import java.util.zip.CRC32;
  * The names of keys and channels in Redis, version 1. All processes that use the same Redis must use the same names,
  * whatever their version of Coordkit.
  *
- * <p>In the table, a <em>candidate</em> is a lock request. Its id is {@code CLIENT:N+}, or {@code CLIENT:N} in
+ * <p>In the table, a <em>candidate</em> is a lock request. Its ID is {@code CLIENT:N+}, or {@code CLIENT:N} in
  * releases 1 to 7, which read only its first part. {@code CLIENT} is a name from {@link io.coordkit.lock.spi.ClientNames}.
  * A <em>grant</em> is the number that a candidate gets when it acquires the lock.
  * The names of locks are divided into at most 256 <em>buckets</em>.

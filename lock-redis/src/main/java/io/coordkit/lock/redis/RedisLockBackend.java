@@ -154,7 +154,7 @@ final class RedisLockBackend implements LockBackend {
     /**
      * Sets the lease of a mutex, unless Redis has already carried out a call with this number or a higher one.
      *
-     * @param holder the id of the lock request and its grant
+     * @param holder the ID of the lock request and its grant
      * @param prolongs whether a failover that loses this call could end the lock too early
      */
     CompletionStage<Renewal> keep(RedisKeys keys, String holder, long number, Duration time, boolean prolongs) {

@@ -25,8 +25,8 @@ import org.redisson.api.RedissonClient;
  *
  * <h2>Fencing tokens</h2>
  *
- * <p>Each holder of a lock gets a fencing token, with which the guarded data can refuse writes of older holders. A
- * token is greater than all earlier tokens of that lock name, even if the server's clock is set back.
+ * <p>Each holder of a lock gets a fencing token, with which the guarded data can reject writes of older holders. A
+ * token is greater than all earlier tokens of that lock name, even after a clock rollback on the server.
  *
  * <p>The token is made from a number, which is the server's clock in microseconds. If that is not higher than the last
  * number, the last number plus one is used. For this purpose, Redis keeps the last number in a key that never expires.
@@ -36,8 +36,8 @@ import org.redisson.api.RedissonClient;
  * restart. After a failover, the last number may be lost, because it may not have reached the new primary. Tokens then
  * rise if the clock of the new primary lags behind the old one's by less than the failover took.
  *
- * <p><b>Planned failovers.</b> The client follows the redirections of a cluster. If an old primary refuses a write with
- * {@code READONLY}, the client opens new connections and repeats the call. With sentinels, it asks for the primary
+ * <p><b>Planned failovers.</b> The client follows the redirections of a cluster. If an old primary rejects a write with
+ * {@code READONLY}, the client opens new connections and retries the call. With sentinels, it asks for the primary
  * twice per second, because the old primary accepts writes for about ten more seconds and then loses them. Connections
  * that have gone silent are replaced within ten seconds of the first unanswered call.
  *
@@ -55,11 +55,11 @@ import org.redisson.api.RedissonClient;
  * data set, and all locks are lost.
  *
  * <p>Waiters in different processes do not get the lock in the order of their requests. So {@link LockOptions#fair} is
- * refused.
+ * rejected.
  *
  * <h2>Requirements</h2>
  *
- * <p>A Redis that may evict locks is refused, see {@link RedisLockOptions#evictionAllowed}. If the Redis user may not
+ * <p>A Redis that may evict locks is rejected, see {@link RedisLockOptions#evictionAllowed}. If the Redis user may not
  * run {@code INFO}, the server is accepted without this check, and a warning is logged. A user with an access control
  * list needs the rights {@code ~ck:* &ck:* +@read +@write +@scripting +@pubsub +@connection +info +time}. On a cluster,
  * {@code +cluster} is needed too.
@@ -239,7 +239,7 @@ public final class RedisLocks {
      *
      * @param uri an address in one of the forms that the description of this class lists
      * @throws io.coordkit.ConfigurationException if the URI is malformed, or Redis is older than 6.2 or may evict locks
-     * @throws io.coordkit.BackendUnreachableException if Redis does not answer, or refuses the user or the connection
+     * @throws io.coordkit.BackendUnreachableException if Redis does not answer, or rejects the user or the connection
      */
     public static LockClient connect(String uri, RedisLockOptions options, CoordObserver observer) {
         return connect(uri, options, 0, observer);

@@ -20,7 +20,7 @@ abstract class RedisRequest implements Candidacy {
     private final Runnable wake;
 
     private volatile String id;
-    /** Whether Redis may hold a grant for this id that the replicas have not acknowledged. */
+    /** Whether Redis may hold a grant for this ID that the replicas have not acknowledged. */
     private volatile boolean mustRelease;
 
     /** The grant of the latest answer, or 0 if that answer was not a grant. */
@@ -43,7 +43,7 @@ abstract class RedisRequest implements Candidacy {
     }
 
     /**
-     * The id and the grant. Calls that keep a lock name both, because a late copy of the request can get another grant
+     * The ID and the grant. Calls that keep a lock name both, because a late copy of the request can get another grant
      * after the lock was lost.
      */
     final String holder() {
@@ -86,7 +86,7 @@ abstract class RedisRequest implements Candidacy {
      * Sends the request. A grant that the replicas do not acknowledge is released, and the call fails. So do the
      * calls of this client that wait behind such a grant, because no caller holds the lock.
      *
-     * <p>A release names only the id, and a copy of it can arrive late. So the request continues under a new id, as
+     * <p>A release names only the ID, and a copy of it can arrive late. So the request continues under a new ID, as
      * soon as Redis has answered the release.
      *
      * @param send runs the script with the current {@link #id}

@@ -66,10 +66,10 @@ final class RedisServerCheck {
     private RedisServerCheck() {}
 
     /**
-     * Checks each primary. Refuses a server that is older than 6.2. Also refuses a server that may evict locks, unless
+     * Checks each primary. Rejects a server that is older than 6.2. Also rejects a server that may evict locks, unless
      * {@code evictionAllowed} is set.
      *
-     * @throws BackendUnreachableException if a primary does not answer, or refuses a command that every lock needs
+     * @throws BackendUnreachableException if a primary does not answer, or rejects a command that every lock needs
      */
     static void require(RedisConnection redis, boolean evictionAllowed) {
         Set<ScriptCommand> refused;
@@ -122,7 +122,7 @@ final class RedisServerCheck {
     }
 
     /**
-     * Refuses a server that may evict keys without a TTL, because fences are such keys.
+     * Rejects a server that may evict keys without a TTL, because fences are such keys.
      *
      * @throws BackendUnreachableException if a primary does not answer
      */

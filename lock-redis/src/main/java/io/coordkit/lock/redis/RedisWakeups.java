@@ -76,7 +76,7 @@ final class RedisWakeups {
     /**
      * Wakes the request that is named in a message.
      *
-     * @param message the id of the request. If Redis has given the lock to this request, a space and the grant (the
+     * @param message the ID of the request. If Redis has given the lock to this request, a space and the grant (the
      *     number for the fencing token) follow
      */
     private void wake(String message) {

@@ -82,7 +82,7 @@ final class ReplicaAcks {
     /**
      * Tries {@code WAIT} on one primary. Missing replicas cause only a warning, because they may come back.
      *
-     * @throws BackendUnreachableException if Redis refuses the command
+     * @throws BackendUnreachableException if Redis rejects the command
      */
     void checkServer() {
         if (calls == null) {

@@ -62,7 +62,7 @@ class RedisPasswordFileTest {
 
             servers.forEach(server -> server.command("ACL", "LOG", "RESET"));
             setPassword(servers, "third");
-            awaitOnAny(servers, "locks", "ACL", "LOG"); // a refused login
+            awaitOnAny(servers, "locks", "ACL", "LOG"); // a rejected login
             Files.writeString(file, "third\n");
             mine.mutex("c").acquire(MAX_WAIT).close();
 

@@ -5,7 +5,7 @@ import java.util.List;
 
 /**
  * The answer of one node (an independent Redis server) to a lock request. The request proposes a value to all nodes and
- * gets the lock if a majority votes for it.
+ * gets the lock if a quorum votes for it.
  */
 sealed interface NodeAnswer {
 
@@ -15,7 +15,7 @@ sealed interface NodeAnswer {
     /**
      * The node has already voted for another lock request.
      *
-     * @param holder the id of that request and its value
+     * @param holder the ID of that request and its value
      * @param left the time until that vote expires if it is not renewed
      */
     record Taken(String holder, Duration left) implements NodeAnswer {}

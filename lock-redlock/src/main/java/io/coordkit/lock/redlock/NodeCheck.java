@@ -63,8 +63,8 @@ final class NodeCheck {
      * This waiting time begins at the first check.
      *
      * @throws ConfigurationException if the server is unsuitable. The message says what to change
-     * @throws BackendUnreachableException if the server does not answer, or refuses a command that every vote needs.
-     *     The other nodes may still be a majority
+     * @throws BackendUnreachableException if the server does not answer, or rejects a command that every vote needs.
+     *     The other nodes may still be a quorum
      */
     void require(String node, RedisConnection redis) {
         if (!redis.isSingleServer()) {

@@ -54,7 +54,7 @@ record NodeVote(int node, String candidate, long value, Duration left, int waite
     }
 
     /**
-     * Combines the leading votes for a lock into its status. The lock stays held as long as a majority of the nodes has
+     * Combines the leading votes for a lock into its status. The lock stays held as long as a quorum of the nodes has
      * an unexpired vote, so its remaining time is calculated from the votes.
      *
      * @param silent the number of nodes that did not answer

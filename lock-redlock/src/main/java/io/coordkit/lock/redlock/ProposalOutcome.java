@@ -5,11 +5,11 @@ import java.time.Duration;
 /** The outcome of one proposal, by which a lock request asks all nodes for their votes. */
 sealed interface ProposalOutcome {
 
-    /** A majority of the nodes has voted for the proposal, so the request has the lock. */
+    /** A quorum of the nodes has voted for the proposal, so the request has the lock. */
     record Won() implements ProposalOutcome {}
 
     /**
-     * A majority of the nodes has voted for one other request, which has the lock.
+     * A quorum of the nodes has voted for one other request, which has the lock.
      *
      * @param left the time until the last of these votes expires if none is renewed
      */
@@ -20,12 +20,12 @@ sealed interface ProposalOutcome {
 
     /**
      * The votes are divided among several requests, or some nodes with votes are unavailable. As far as is known, no
-     * request has a majority.
+     * request has a quorum.
      */
     record Split() implements ProposalOutcome {}
 
     /**
-     * So few nodes can vote that a majority is impossible.
+     * So few nodes can vote that a quorum is impossible.
      *
      * @param why the reason of each node that cannot vote
      */

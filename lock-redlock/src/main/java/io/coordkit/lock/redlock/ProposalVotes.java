@@ -13,7 +13,7 @@ import org.jspecify.annotations.Nullable;
  * Counts the answers of the nodes to one proposal of a lock request. It completes as soon as the missing answers cannot
  * change the outcome.
  *
- * <p>All counted votes are for the same value, because votes for different values do not add up to a majority.
+ * <p>All counted votes are for the same value, because votes for different values do not add up to a quorum.
  * Thread-safe.
  */
 final class ProposalVotes {

@@ -27,9 +27,9 @@ final class QuorumCount {
     }
 
     /**
-     * Completes as soon as the result is certain. The value is empty if a majority has carried out the call. If so many
-     * nodes have refused that no majority is possible, the value contains their reasons. The future fails if it remains
-     * unknown whether a majority has carried out the call.
+     * Completes as soon as the result is certain. The value is empty if a quorum has carried out the call. If so many
+     * nodes have refused that no quorum is possible, the value contains their reasons. The future fails if it remains
+     * unknown whether a quorum has carried out the call.
      */
     CompletableFuture<Optional<String>> verdict() {
         return verdict;
@@ -41,7 +41,7 @@ final class QuorumCount {
                 refusal -> refusal.<Renewal>map(Renewal.Gone::new).orElseGet(() -> new Renewal.Extended(time)));
     }
 
-    /** Whether a majority of the nodes has already carried out the call. */
+    /** Whether a quorum of the nodes has already carried out the call. */
     synchronized boolean hasMajority() {
         return done >= quorum;
     }

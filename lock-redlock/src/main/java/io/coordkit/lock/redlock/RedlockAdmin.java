@@ -22,7 +22,7 @@ import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 
 /**
- * Shows and releases locks for operators. Each call asks all nodes in parallel, and the answer of a majority counts.
+ * Shows and releases locks for operators. Each call asks all nodes in parallel, and the answer of a quorum counts.
  * Thread-safe.
  */
 final class RedlockAdmin implements AdminBackend {
@@ -106,7 +106,7 @@ final class RedlockAdmin implements AdminBackend {
 
     /**
      * Asks all nodes, and returns the answers that arrive in time by the number of the node. Fails if fewer than a
-     * majority have answered.
+     * quorum have answered.
      */
     private <T> CompletableFuture<Map<Integer, T>> fromNodes(
             Function<RedlockNode, CompletableFuture<T>> question, Duration timeout) {
@@ -133,7 +133,7 @@ final class RedlockAdmin implements AdminBackend {
     }
 
     /**
-     * Calls all nodes. Returns whether a majority of them had voted for the given lock holder and carried out the call.
+     * Calls all nodes. Returns whether a quorum of them had voted for the given lock holder and carried out the call.
      */
     private CompletionStage<Boolean> byMajority(Function<RedlockNode, CompletableFuture<List<Object>>> act) {
         QuorumCount quorumCount = new QuorumCount(backend.nodes().size());

@@ -19,10 +19,10 @@ import java.util.Optional;
 /** Connects to the nodes and creates the backend for locks. */
 final class RedlockConnection {
     /**
-     * The time limit for a call is longer than callers wait for an answer, because a release is useful even if it
-     * arrives late. Calls are not repeated, because the answer to a late repetition would not be counted.
+     * The timeout for a call is longer than callers wait for an answer, because a release is useful even if it
+     * arrives late. Calls are not retried, because the answer to a late repetition would not be counted.
      *
-     * <p>The time limit for connecting is long enough for the JVM to load the classes that it needs for the first
+     * <p>The timeout for connecting is long enough for the JVM to load the classes that it needs for the first
      * connection. No caller waits until a single node is connected.
      */
     private static final ConnectionOptions.Limits LIMITS =

@@ -11,15 +11,15 @@ import java.util.zip.CRC32;
  * The names of keys and channels on each node, version 1. All clients of a node must use the same names, whatever their
  * version of Coordkit. Locks of {@code lock-redis} on the same server have other keys.
  *
- * <p>In the table, a <em>candidate</em> is a lock request. Its id is {@code CLIENT:N}, where {@code CLIENT} is a name
+ * <p>In the table, a <em>candidate</em> is a lock request. Its ID is {@code CLIENT:N}, where {@code CLIENT} is a name
  * from {@link io.coordkit.lock.spi.ClientNames}. A candidate proposes a <em>value</em> to all nodes, and gets the lock
- * if a majority votes for it. The names of locks are divided into at most 256 <em>buckets</em>.
+ * if a quorum votes for it. The names of locks are divided into at most 256 <em>buckets</em>.
  *
  * <table>
  * <caption>Keys and channels. {@code b} is the number of the bucket: the low byte of the CRC-32 of the lock's name in
  * UTF-8, in decimal</caption>
  * <tr><td>{@code ckr:node}</td><td>the marker, a hash by which the node detects that it may have lost data. {@code run}
- * is the id of the server process. {@code since} is the server time in ms when the marker was written for this process.
+ * is the ID of the server process. {@code since} is the server time in ms when the marker was written for this process.
  * {@code max-ttl} is the longest TTL of any lock in ms, and {@code nodes} is the number of nodes</td></tr>
  * <tr><td>{@code ckr:b:l:NAME}</td><td>the node's vote for a lock. The vote is {@code CANDIDATE VALUE}. With a
  * lease, it is {@code CANDIDATE VALUE #N}, where {@code N} numbers the calls that set the lease on this node. A forced
@@ -31,7 +31,7 @@ import java.util.zip.CRC32;
  * <tr><td>{@code ckr:b:h}</td><td>the highest value in the bucket for which the node has voted. This key never
  * expires</td></tr>
  * <tr><td>{@code ckr:w:CLIENT}</td><td>the channel that wakes the candidates of a client. The message is the
- * candidate's id</td></tr>
+ * candidate's ID</td></tr>
  * </table>
  *
  * <p>The setting {@code key-prefix} puts {@code PREFIX:} before all these names.

@@ -14,10 +14,10 @@ import java.util.concurrent.CompletionStage;
  * Sets how long the nodes keep their votes for one lock request. Thread-safe.
  *
  * <p>The calls to each node have rising numbers, and the node ignores a call that is not newer than the last one. A
- * call only changes a vote that exists, and is only sent to a node that has confirmed its vote. Such a node refuses a
+ * call only changes a vote that exists, and is only sent to a node that has confirmed its vote. Such a node rejects a
  * late copy of the proposal. So no sequence of late calls can take a lock for the time of a lease.
  *
- * <p>When a majority has kept the lock, the nodes without a vote are asked for one, which lasts one TTL. A second call
+ * <p>When a quorum has kept the lock, the nodes without a vote are asked for one, which lasts one TTL. A second call
  * then extends it. So a lease that is extended survives the restart of one node after the other.
  */
 final class RedlockLease {
@@ -36,7 +36,7 @@ final class RedlockLease {
         this.numbers = new long[backend.nodes().size()];
     }
 
-    /** Completes as soon as it is certain whether a majority keeps the lock for this time. */
+    /** Completes as soon as it is certain whether a quorum keeps the lock for this time. */
     CompletionStage<Renewal> keepFor(RedlockRequest request, Duration time) {
         Round round = new Round(request, time, nextRound());
         QuorumCount quorumCount = new QuorumCount(numbers.length);
@@ -52,7 +52,7 @@ final class RedlockLease {
     }
 
     /**
-     * Completes with the reasons if so many nodes have no valid vote for this request that it has lost its majority. A
+     * Completes with the reasons if so many nodes have no valid vote for this request that it has lost its quorum. A
      * node that must not vote, for example after a restart, counts as silent. It gives the lock to no other request
      * until the lease is over.
      */
@@ -73,8 +73,8 @@ final class RedlockLease {
     }
 
     /**
-     * Repeats a failed release on a node that may keep a lease. The lock client stops as soon as a majority has
-     * answered. But if two holders each left a vote on another node, no request would get a majority until one ends.
+     * Retries a failed release on a node that may keep a lease. The lock client stops as soon as a quorum has
+     * answered. But if two holders each left a vote on another node, no request would get a quorum until one ends.
      */
     void ensureRelease(RedlockRequest request, int node, CompletableFuture<?> release) {
         if (wasCalled(node)) {

@@ -144,7 +144,7 @@ final class RedlockLockBackend implements LockBackend {
     }
 
     /**
-     * Completes when a majority of the nodes has carried out its call. Fails if it remains unknown whether a majority
+     * Completes when a quorum of the nodes has carried out its call. Fails if it remains unknown whether a quorum
      * has.
      */
     CompletionStage<Void> majority(List<CompletableFuture<?>> calls) {
@@ -164,7 +164,7 @@ final class RedlockLockBackend implements LockBackend {
 
     /**
      * Registers the release of a vote, so that {@link #close} waits for it. This is necessary because a release is
-     * reported as complete when a majority has answered, and other nodes may be slower.
+     * reported as complete when a quorum has answered, and other nodes may be slower.
      */
     <T> CompletableFuture<T> releasing(CompletableFuture<T> call) {
         long number = releaseCount.incrementAndGet();

@@ -17,14 +17,14 @@ import org.redisson.api.RedissonClient;
 
 /**
  * Creates clients for locks on several independent Redis servers, called nodes, through the client library Redisson. A
- * client holds a lock if a majority of the nodes has voted for it. The number of nodes must be odd and at least 3. Each
- * needs Redis 6.2 or later.
+ * client holds a lock if a quorum (a majority) of the nodes has voted for it. The number of nodes must be odd and at
+ * least 3. Each needs Redis 6.2 or later.
  *
  * <p>Of 2k + 1 nodes, k may be dead, hang or restart without their data. Two clients still never hold the same lock at
  * the same time, as long as no server's clock jumps. The client asks all nodes in parallel. A call ends as soon as the
  * missing answers cannot change its result.
  *
- * <p>Each holder of a lock gets a fencing token, with which the guarded data can refuse writes of older holders. A
+ * <p>Each holder of a lock gets a fencing token, with which the guarded data can reject writes of older holders. A
  * token is greater than all earlier tokens of that lock name. This also holds after nodes have lost their data, if the
  * clients' clocks differ by less than the max TTL minus the node timeout.
  *
@@ -68,7 +68,7 @@ public final class RedlockLocks {
      *     fit the options. Also if a node cannot be used. The message gives the reason: the server is the same as that
      *     of another node, is not a single server, is a replica, is older than 6.2, may evict keys, or was set up for
      *     other options
-     * @throws io.coordkit.BackendUnreachableException if no majority of the nodes answers
+     * @throws io.coordkit.BackendUnreachableException if no quorum of the nodes answers
      */
     public static LockClient using(
             List<RedissonClient> nodes, RedlockOptions redlock, LockOptions options, CoordObserver observer) {
@@ -85,7 +85,7 @@ public final class RedlockLocks {
      * caller closes the connections after the lock client.
      *
      * @throws io.coordkit.ConfigurationException as {@link #using(List, RedlockOptions, LockOptions, CoordObserver)}
-     * @throws io.coordkit.BackendUnreachableException if no majority of the nodes answers
+     * @throws io.coordkit.BackendUnreachableException if no quorum of the nodes answers
      */
     public static LockClient on(
             List<? extends RedisAccess> nodes, RedlockOptions redlock, LockOptions options, CoordObserver observer) {
@@ -114,7 +114,7 @@ public final class RedlockLocks {
      *     with the certificates that Java trusts
      * @throws io.coordkit.ConfigurationException as {@link #using(List, RedlockOptions, LockOptions, CoordObserver)}
      *     does, or if a URI is malformed
-     * @throws io.coordkit.BackendUnreachableException if no majority of the nodes answers, or too many nodes refuse the
+     * @throws io.coordkit.BackendUnreachableException if no quorum of the nodes answers, or too many nodes reject the
      *     user or the connection
      */
     public static LockClient connect(

@@ -127,7 +127,7 @@ final class RedlockNode {
         return run(scripts.status(), keys, List.of());
     }
 
-    /** Makes the node refuse all further renewals of its vote for this lock request. */
+    /** Makes the node reject all further renewals of its vote for this lock request. */
     CompletableFuture<List<Object>> revoke(RedlockKeys keys, String candidate, String reason) {
         return run(scripts.revoke(), List.of(keys.lock()), List.of(candidate, reason));
     }

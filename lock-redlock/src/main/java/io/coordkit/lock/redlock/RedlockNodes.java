@@ -85,13 +85,13 @@ final class RedlockNodes implements AutoCloseable {
     }
 
     /**
-     * Connects to all nodes in parallel. Returns when all nodes have answered. If a majority has answered, waits only a
+     * Connects to all nodes in parallel. Returns when all nodes have answered. If a quorum has answered, waits only a
      * short time for the others.
      *
      * @param owned whether to close the connections when this object is closed
      * @throws ConfigurationException if the number of nodes is even or less than three, or if a node cannot be used.
      *     The message names the node and the reason
-     * @throws BackendUnreachableException if no majority has answered. The message names the nodes that did not answer
+     * @throws BackendUnreachableException if no quorum has answered. The message names the nodes that did not answer
      */
     static RedlockNodes open(List<Access> accesses, RedlockOptions options, LongSupplier ticker, boolean owned) {
         return open(
@@ -126,7 +126,7 @@ final class RedlockNodes implements AutoCloseable {
     }
 
     /**
-     * Waits until a majority of the nodes is connected. The normal time limit is long enough for the servers. But when
+     * Waits until a quorum of the nodes is connected. The normal timeout is long enough for the servers. But when
      * the JVM starts on a busy machine, it may need longer to load the classes for the first connection. So the wait
      * continues if two conditions hold: classes were loaded during the wait, and enough of the missing nodes answer on
      * a plain socket.
@@ -181,7 +181,7 @@ final class RedlockNodes implements AutoCloseable {
     }
 
     /**
-     * Waits until a majority of the nodes is connected, then {@code extraWait} longer for the others. Returns the nodes
+     * Waits until a quorum of the nodes is connected, then {@code extraWait} longer for the others. Returns the nodes
      * that are still not connected, each with the reason.
      */
     private Map<Integer, String> awaitNodes(Duration extraWait) {

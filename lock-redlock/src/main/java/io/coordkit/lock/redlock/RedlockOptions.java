@@ -9,7 +9,7 @@ import java.time.Duration;
  * Options of locks on several independent Redis servers, called nodes. Immutable.
  *
  * @param maxTtl the longest TTL or lease that any lock may have, 100 ms to 1 day, default 30 s. All clients must use the same
- *     value, because the nodes store it and refuse clients with another one. A node that may have lost data does not
+ *     value, because the nodes store it and reject clients with another one. A node that may have lost data does not
  *     vote until this time has passed
  * @param nodeTimeout the maximum wait for the answer of one node, 10 ms to a quarter of {@code maxTtl}, default 500 ms.
  *     A call waits that long only if the answers of the other nodes do not decide the result. The value must be at most
@@ -42,7 +42,7 @@ public record RedlockOptions(Duration maxTtl, Duration nodeTimeout) {
     }
 
     /**
-     * Refuses a TTL that is longer than {@code maxTtl}, or too short to ask all nodes within it.
+     * Rejects a TTL that is longer than {@code maxTtl}, or too short to ask all nodes within it.
      *
      * @throws ConfigurationException if the TTL does not fit these options
      */
@@ -62,7 +62,7 @@ public record RedlockOptions(Duration maxTtl, Duration nodeTimeout) {
     }
 
     /**
-     * Refuses a lease that is longer than {@code maxTtl}.
+     * Rejects a lease that is longer than {@code maxTtl}.
      *
      * @throws ConfigurationException if the lease is too long
      */

@@ -15,16 +15,16 @@ import org.jspecify.annotations.Nullable;
  * Renews a batch of locks with one call to each node. The result for a lock is available as soon as it is certain,
  * without a wait for the remaining nodes.
  *
- * <p>A holder needs votes of a majority, so some nodes may not have voted for it. They were unavailable or had voted
+ * <p>A holder needs votes of a quorum, so some nodes may not have voted for it. They were unavailable or had voted
  * for another request. Each renewal asks these nodes to vote too. So a holder soon has the votes of all nodes, and
  * keeps the lock if one of them fails.
  *
- * <p>Such a new vote counts at once. This is safe, because no other request can have had a majority since the last
+ * <p>Such a new vote counts at once. This is safe, because no other request can have had a quorum since the last
  * renewal. Until the holder's votes expire, the nodes with these votes vote for no other request. Nodes that have lost
  * their votes do not vote at all.
  *
- * <p>A node whose vote has disappeared, for example because an operator deleted it, is asked again only if a majority
- * has renewed. So a lock that an operator has deleted on a majority of the nodes does not return. The new vote counts
+ * <p>A node whose vote has disappeared, for example because an operator deleted it, is asked again only if a quorum
+ * has renewed. So a lock that an operator has deleted on a quorum of the nodes does not return. The new vote counts
  * from the next renewal on.
  */
 final class RedlockRenewals {

@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * A request for one lock, which collects the votes of the nodes (independent Redis servers).
  *
- * <p>The request proposes a value to all nodes at once. If a majority votes for that value, the request gets the lock.
+ * <p>The request proposes a value to all nodes at once. If a quorum votes for that value, the request gets the lock.
  * If a node has already voted for a higher value, the request immediately proposes an even higher one. If the votes are
  * divided among several requests, it withdraws its own votes and proposes again after a random time. Each proposal has
  * another value. So a late answer never counts for a later proposal, and a late withdrawal never removes a later vote.
@@ -93,7 +93,7 @@ final class RedlockRequest implements Candidacy {
         return granted;
     }
 
-    /** The text that a node stores as its vote for this request: the id and the value. */
+    /** The text that a node stores as its vote for this request: the ID and the value. */
     String vote() {
         return id + " " + granted;
     }

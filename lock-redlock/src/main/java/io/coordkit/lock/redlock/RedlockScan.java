@@ -10,7 +10,7 @@ import java.util.regex.Pattern;
 
 /**
  * How far the listing of all locks has come. No single node knows all locks. But a held lock has the votes of a
- * majority, so it is enough to scan one node more than can lack its vote. A lock appears with the first scanned node
+ * quorum, so it is enough to scan one node more than can lack its vote. A lock appears with the first scanned node
  * that has voted for it.
  *
  * @param scanned has a bit for each node that was scanned to its end

@@ -52,7 +52,7 @@ final class NodeCalls {
     /** Delivers calls one after the other. */
     static void deliver(List<Callable<Object>> calls) throws Exception {
         for (Callable<Object> call : calls) {
-            // A node refuses the digest of a script that it does not know yet.
+            // A node rejects the digest of a script that it does not know yet.
             ((CompletionStage<?>) call.call())
                     .handle((answer, failure) -> call)
                     .toCompletableFuture()

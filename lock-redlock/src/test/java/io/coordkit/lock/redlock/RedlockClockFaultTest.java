@@ -12,8 +12,8 @@ import org.junit.jupiter.api.Tag;
 
 /**
  * Three nodes whose wall clocks are set. One wrong clock does no harm. If it is set forward, that node forgets its
- * votes, but the others keep theirs. If it is set back, that node counts as new and does not vote. If all clocks are
- * set forward together, the nodes forget a holder.
+ * votes, but the others keep theirs. After a clock rollback, that node counts as new and does not vote. If all clocks
+ * are set forward together, the nodes forget a holder.
  */
 @Tag("platform")
 class RedlockClockFaultTest extends LockFaultSuite {

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 
-/** Opening lock clients, and the configurations that are refused. */
+/** Opening lock clients, and the configurations that are rejected. */
 class RedlockLocksTest {
     private static final RedlockOptions OPTIONS = new RedlockOptions(ofSeconds(20), ofSeconds(5));
     private static final Duration MAX_WAIT = ofSeconds(20);

@@ -99,7 +99,7 @@ class RedlockRestartTest {
                 .join();
     }
 
-    /** A has a majority on nodes 0, 1 and 2. Node 2 forgets its vote. Then B asks all nodes. */
+    /** A has a quorum on nodes 0, 1 and 2. Node 2 forgets its vote. Then B asks all nodes. */
     private static void assertForgottenVoteIsWaitedOut(String name, Runnable forget) throws Exception {
         try (RedlockLockBackend a = nodes.openBackend();
                 LockClient b = nodes.openClient()) {

@@ -42,7 +42,7 @@ class RedlockStartTest {
     }
 
     /**
-     * Classes are loaded here when the time limit for servers has passed, because only then are the servers checked by
+     * Classes are loaded here when the timeout for servers has passed, because only then are the servers checked by
      * plain socket.
      */
     @Test

@@ -233,7 +233,7 @@ class RedlockVoteTest {
             LockClient client = three.openClient();
             client.mutex("warm").acquire(MAX_WAIT).close();
             three.pause(1);
-            client.mutex("a").acquire(MAX_WAIT).close(); // the majority has voted and released
+            client.mutex("a").acquire(MAX_WAIT).close(); // the quorum has voted and released
             CompletableFuture<Void> closing = CompletableFuture.runAsync(client::close);
             closing.copy()
                     .completeOnTimeout(null, 500, TimeUnit.MILLISECONDS) // enough to close without waiting for the node

@@ -15,7 +15,7 @@ final class ForcedReleaseReasons {
 
     private ForcedReleaseReasons() {}
 
-    /** @param id the id of the request that has the lock */
+    /** @param id the ID of the request that has the lock */
     static void store(Statements sql, LockRows rows, String id, String reason) throws SQLException {
         rows.addFree(sql, SqlRequest.bytes(prefix(id) + reason));
     }

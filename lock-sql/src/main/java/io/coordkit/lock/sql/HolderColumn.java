@@ -3,11 +3,11 @@ package io.coordkit.lock.sql;
 import java.util.HexFormat;
 
 /**
- * The values of the column {@code holder}. Clients of all releases only look for their own ids in it, so they treat any
+ * The values of the column {@code holder}. Clients of all releases only look for their own IDs in it, so they treat any
  * other value as another holder.
  *
  * <ul>
- *   <li>{@code ID}: the request with this id has the lock
+ *   <li>{@code ID}: the request with this ID has the lock
  *   <li>{@code ID#000000002}: it has a lease, whose end was set by its second call of {@link SqlRequest#keepFor}. The
  *       value of a later call is a greater text
  *   <li>{@code ID!revoked}: it can only release the lock, because an operator has taken the lock by force
@@ -20,14 +20,14 @@ final class HolderColumn {
     /** Whether a request is the holder, revoked or not. The arguments are its {@link #pattern} and {@link #revoked}. */
     static final String IS_ANY = "(" + IS_VALID + " OR holder = ?)";
 
-    /** The column has room for these after the longest id. */
+    /** The column has room for these after the longest ID. */
     private static final int DIGITS = 9;
 
     private static final String REVOKED = "!revoked";
 
     private HolderColumn() {}
 
-    /** Ids contain no characters that have a meaning in a pattern. */
+    /** IDs contain no characters that have a meaning in a pattern. */
     static String pattern(String id) {
         return id + "#%";
     }

@@ -26,9 +26,9 @@ import org.jspecify.annotations.Nullable;
  * the row is deleted, they still rise, because each grant is at least the time of the database's clock in microseconds.
  *
  * <p>A single statement decides who gets the lock. It also succeeds for a request that already has the lock, so a
- * repeated request gets the same grant. It writes the row again then, so it does not rely on an earlier commit that was
- * never confirmed. A lock is free if {@code expires_at} is before the current millisecond. It is not free if both are
- * equal, because a TTL must not end early. A repeated request never makes {@code expires_at} earlier. It may arrive
+ * duplicate request gets the same grant. It writes the row again then, so it does not rely on an earlier commit that
+ * was never confirmed. A lock is free if {@code expires_at} is before the current millisecond. It is not free if both
+ * are equal, because a TTL must not end early. A repeated request never makes {@code expires_at} earlier. It may arrive
  * late, when the holder has already set a later time by {@link SqlRequest#keepFor}. {@link HolderColumn} describes how
  * the row orders the calls of that method. Thread-safe.
  */
@@ -36,7 +36,7 @@ abstract sealed class LockRows permits PolledRows, PostgreSqlRows {
     /** The remaining time of a lock whose row has just changed. The waiter then asks again soon. */
     static final long UNKNOWN = 0;
 
-    /** Whether some requests still have their locks. The arguments are their names, and their ids. */
+    /** Whether some requests still have their locks. The arguments are their names, and their IDs. */
     static final String HELD = " WHERE expires_at >= {now} AND name IN ({list}) AND holder IN ({list})";
 
     /** Whether a name has a certain prefix. The arguments are those of {@link #range}. */
@@ -53,7 +53,7 @@ abstract sealed class LockRows permits PolledRows, PostgreSqlRows {
     private static final String CONFIRM_HELD = FIND_HELD + " FOR UPDATE";
 
     /**
-     * A repeated call keeps the end that it has set before. It still writes the row, because the first commit may be
+     * A retried call keeps the end that it has set before. It still writes the row, because the first commit may be
      * unconfirmed. The end is set before the holder, because MySQL uses values that the same statement has set.
      */
     private static final String KEEP = "UPDATE {table} SET expires_at = CASE WHEN holder = ? THEN expires_at"
@@ -151,7 +151,7 @@ abstract sealed class LockRows permits PolledRows, PostgreSqlRows {
      * Renews locks, but leaves out the rows that another transaction has locked.
      *
      * @param requests have the same TTL, and fit into one statement; see {@link #parts}
-     * @return the ids of the requests whose locks are renewed. The others may still have their locks
+     * @return the IDs of the requests whose locks are renewed. The others may still have their locks
      */
     abstract List<String> renewSome(Statements sql, List<SqlRequest> requests, long ttlMillis) throws SQLException;
 

@@ -158,7 +158,7 @@ final class PostgreSqlRows extends LockRows {
     }
 
     /**
-     * Returns false if the server has refused the statement. A notification that fails undoes the release, for example
+     * Returns false if the server has rejected the statement. A notification that fails undoes the release, for example
      * if the account lacks the right, or if the server's queue of notifications is full.
      */
     private boolean releaseAndNotify(Statements sql, List<Object> arguments) throws SQLException {
@@ -201,7 +201,7 @@ final class PostgreSqlRows extends LockRows {
         return tickets.isPresent();
     }
 
-    /** A refused notification is no failure of the statement before it, which is committed. The waiters also poll. */
+    /** A rejected notification is no failure of the statement before it, which is committed. The waiters also poll. */
     private void tryToNotify(Statements sql, String tickets) throws SQLException {
         try {
             PostgreSqlNotifications.send(sql, tickets);

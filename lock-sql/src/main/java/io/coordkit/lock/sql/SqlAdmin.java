@@ -16,7 +16,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Inspects the rows of locks, and releases them by force. A revoked holder's id is {@linkplain HolderColumn marked}, so
+ * Inspects the rows of locks, and releases them by force. A revoked holder's ID is {@linkplain HolderColumn marked}, so
  * the renewals of all releases of Coordkit no longer find the row. Thread-safe.
  */
 final class SqlAdmin implements AdminBackend {
@@ -86,7 +86,7 @@ final class SqlAdmin implements AdminBackend {
                         found, found.size() < limit ? "" : found.get(limit - 1).name()));
     }
 
-    /** Stores the reason first, so that it is there when a renewal is refused. */
+    /** Stores the reason first, so that it is there when a renewal is rejected. */
     @Override
     public CompletionStage<Boolean> revoke(LockStatus holder, String reason) {
         return force(holder, sql -> {
@@ -108,7 +108,7 @@ final class SqlAdmin implements AdminBackend {
         boolean run(Statements sql) throws SQLException;
     }
 
-    /** If a repeated attempt finds the lock released, the first attempt may be the cause. */
+    /** If a retried attempt finds the lock released, the first attempt may be the cause. */
     private CompletionStage<Boolean> force(LockStatus holder, Force force) {
         AtomicInteger attempts = new AtomicInteger();
         return database.call(sql -> {

@@ -14,7 +14,7 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Predicate;
 
-/** Runs work in the database on other threads, and reports its result within a time limit. Thread-safe. */
+/** Runs work in the database on other threads, and reports its result within a timeout. Thread-safe. */
 final class SqlLockCalls implements AutoCloseable {
     static final Duration ANSWER_TIMEOUT = Duration.ofSeconds(5);
 

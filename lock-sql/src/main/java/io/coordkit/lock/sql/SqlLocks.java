@@ -15,7 +15,7 @@ import javax.sql.DataSource;
  * <p>Each lock is a row of the table {@code coordkit_lock}. The table is created if it does not exist. If the account
  * may not create it, the exception's message contains the SQL for an administrator. Only the database's clock is used.
  *
- * <p>Each holder gets a fencing token, with which the guarded data can refuse writes of older holders. Tokens also rise
+ * <p>Each holder gets a fencing token, with which the guarded data can reject writes of older holders. Tokens also rise
  * if the table loses its rows. Clients delete the rows of free locks that were last granted more than a day ago.
  *
  * <p><b>Waiting.</b> On PostgreSQL, a release notifies one waiter. On other databases, and behind a pooler that

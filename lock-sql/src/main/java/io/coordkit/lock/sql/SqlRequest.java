@@ -17,7 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jspecify.annotations.Nullable;
 
-/** A request for a lock. Its id is in the lock's row while it has the lock. Thread-safe, and equal only to itself. */
+/** A request for a lock. Its ID is in the lock's row while it has the lock. Thread-safe, and equal only to itself. */
 final class SqlRequest implements Candidacy {
     /**
      * When a waiter asks again even if it is not woken. The {@link SqlWakeups} wake it in time, also after failures.
@@ -73,7 +73,7 @@ final class SqlRequest implements Candidacy {
         return id;
     }
 
-    /** A random number that identifies this request in a queue of waiters. It is shorter than the id. */
+    /** A random number that identifies this request in a queue of waiters. It is shorter than the ID. */
     long ticket() {
         return ticket;
     }

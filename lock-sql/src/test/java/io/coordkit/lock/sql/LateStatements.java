@@ -64,7 +64,7 @@ final class LateStatements {
         return Objects.requireNonNull(failed.get());
     }
 
-    /** Reports a lost connection after the next statement has taken effect. The backend then repeats it. */
+    /** Reports a lost connection after the next statement has taken effect. The backend then retries it. */
     void loseNextAnswer() {
         next.set(Fault.LOSES_ANSWER);
     }

@@ -14,7 +14,7 @@ import java.sql.SQLException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** One server with the settings of a group. {@code GroupReplicationTest} runs all parts on a real group. */
+/** One server with the settings of a group. {@code GroupReplicationTest} runs all components on a real group. */
 @Tag("conformance")
 class MySqlGroupTest {
     @Test

@@ -21,7 +21,7 @@ import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Locks on a server that crashes, misses its standby, ends sessions or refuses concurrent writes. */
+/** Locks on a server that crashes, misses its standby, ends sessions or rejects concurrent writes. */
 @CoordkitServers
 @Tag("extended")
 class ServerFailuresTest {
@@ -80,7 +80,7 @@ class ServerFailuresTest {
         }
     }
 
-    /** As after a switchover: the open sessions refuse writes, and new ones accept them. */
+    /** As after a switchover: the open sessions reject writes, and new ones accept them. */
     @Test
     void sessionsThatRefuseWrites_areReplaced(PostgreSqlServer server) throws Exception {
         TestDatabase database = new TestDatabase(server.createDatabase("switchover"));

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What the contract does not cover: the user's own data source, the table, and databases that are refused. */
+/** What the contract does not cover: the user's own data source, the table, and databases that are rejected. */
 @CoordkitServers
 @Tag("extended")
 class SqlLocksTest {
@@ -84,7 +84,7 @@ class SqlLocksTest {
                     hold = locks.mutex("a").acquire(MAX_WAIT);
                     statements.add(watched.statements() - before);
                 }
-                // If the machine is busy for seconds, a renewal or a repeated call may come in between.
+                // If the machine is busy for seconds, a renewal or a retried call may come in between.
                 assertThat(statements.stream().sorted().toList().get(pairs / 2))
                         .as("the median of %s", statements)
                         .isEqualTo(2);

@@ -16,9 +16,9 @@ import java.util.Map;
  *
  * <p>But ZooKeeper deletes empty queues, and a queue that is created again counts from 0. Other clients must then have
  * created entries 0 to <i>n</i>, after they have created the queue. That takes at least <i>n</i> + 2 transactions. The
- * transaction ids of this client's two entries show how many transactions there were from one to the other. Those that
+ * transaction IDs of this client's two entries show how many transactions there were from one to the other. Those that
  * this client has made for other entries are subtracted. If fewer than <i>n</i> + 2 remain, the queue is still the same.
- * Ids can only be compared within one epoch, which is the upper half of the id, and within one session.
+ * IDs can only be compared within one epoch, which is the upper half of the ID, and within one session.
  *
  * <p>Entry 0 is also the first, if the queue did not exist shortly before.
  *

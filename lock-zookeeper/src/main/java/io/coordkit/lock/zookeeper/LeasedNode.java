@@ -26,7 +26,7 @@ import org.apache.zookeeper.data.Stat;
  * <h2>Why late calls do no harm</h2>
  *
  * Each change of the end is one transaction, which deletes the node and creates one with a new name. No name is used
- * twice. So a late or repeated transaction fails after any later change, and after the release. A waiter that deletes
+ * twice. So a late or duplicate transaction fails after any later change, and after the release. A waiter that deletes
  * an overdue node names that node too, so either the waiter or the extension succeeds. The change also wakes the
  * waiter, which then reads the new end. A call that has timed out stops when the next one begins.
  *

@@ -11,7 +11,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 
 /**
- * Repeats the deletion of nodes until it succeeds, or until the Curator client is closed. The repetitions continue
+ * Retries the deletion of nodes until it succeeds, or until the Curator client is closed. The repetitions continue
  * after the backend is closed, because the caller's Curator client may keep the session open. Thread-safe.
  */
 final class NodeRemovals {

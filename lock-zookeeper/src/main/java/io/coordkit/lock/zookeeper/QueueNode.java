@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * the first. The queue's own node, which is the parent, is created only if it does not exist.
  *
  * <p>If a creation gets no answer, it is unknown whether the node exists. So this class searches the current queue for
- * a node with the id of the lock request. It does so before it creates the node again, and before it reports the node
+ * a node with the ID of the lock request. It does so before it creates the node again, and before it reports the node
  * as deleted. Only one creation is sent at a time, and none after {@link #forbidCreation}.
  *
  * <p>Thread-safe. The monitor is never held during calls to ZooKeeper or to other classes.
@@ -51,7 +51,7 @@ final class QueueNode {
 
     private boolean queueCreated;
     private boolean uncertain;
-    /** Whether Curator may have repeated a creation. In this case there may be two nodes. */
+    /** Whether Curator may have retried a creation. In this case there may be two nodes. */
     private boolean mayHaveDuplicate;
 
     private boolean creationForbidden;
@@ -61,7 +61,7 @@ final class QueueNode {
     /**
      * @param free recognizes entries that are the first of their queue
      * @param queue the path of the queue's own node
-     * @param candidate the id of the lock request
+     * @param candidate the ID of the lock request
      */
     QueueNode(ZooKeeperCalls calls, FreeQueues free, String queue, String candidate) {
         this.calls = calls;
@@ -74,7 +74,7 @@ final class QueueNode {
      * The node of an entry.
      *
      * @param name the name of the node in the queue
-     * @param czxid the id of the transaction that created it
+     * @param czxid the ID of the transaction that created it
      * @param session the session to which it belongs
      */
     record Node(String name, long czxid, long session) {
@@ -117,7 +117,7 @@ final class QueueNode {
     }
 
     /**
-     * Returns the nodes that belong to this entry. There are several if Curator has repeated the creation.
+     * Returns the nodes that belong to this entry. There are several if Curator has retried the creation.
      *
      * @param listed the names of all nodes in the queue
      */
@@ -130,7 +130,7 @@ final class QueueNode {
     /**
      * Lists the queue. Creates the node of this entry first if it does not exist.
      *
-     * <p>A request is repeated if its answer is late. The second call then waits for all attempts of the first one. If
+     * <p>A request is retried if its answer is late. The second call then waits for all attempts of the first one. If
      * the calls took turns, each would always be at its first attempt, and neither would create a missing queue.
      */
     CompletableFuture<Listing> list() {
@@ -271,7 +271,7 @@ final class QueueNode {
     }
 
     /**
-     * If Curator has repeated the creation or uses another server, the listing may be too old and not contain the node.
+     * If Curator has retried the creation or uses another server, the listing may be too old and not contain the node.
      * In this case, lists the queue again.
      */
     private CompletableFuture<Listing> withOwn(Node own, CuratorEvent listing) {
@@ -316,7 +316,7 @@ final class QueueNode {
         }
     }
 
-    /** As {@link #delete()}, but Curator repeats failed deletions until the client is closed. */
+    /** As {@link #delete()}, but Curator retries failed deletions until the client is closed. */
     CompletableFuture<Void> deleteGuaranteed() {
         return delete(path -> calls.deleteGuaranteed(path).handle((event, failure) -> null));
     }
@@ -338,7 +338,7 @@ final class QueueNode {
         return known == null ? CompletableFuture.completedFuture(null) : delete.apply(path(known.name()));
     }
 
-    /** Deletes a queue that this object has created but not used. ZooKeeper refuses this if the queue has entries. */
+    /** Deletes a queue that this object has created but not used. ZooKeeper rejects this if the queue has entries. */
     private CompletableFuture<Void> deleteUnusedQueue() {
         synchronized (this) {
             if (!queueCreated) {

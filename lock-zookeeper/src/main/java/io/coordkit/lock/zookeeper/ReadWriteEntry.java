@@ -15,12 +15,12 @@ import org.apache.zookeeper.data.Stat;
  * The entry of a lock request in the queue of a read-write lock. A writer waits for the entry just ahead of it. A
  * reader waits for the nearest writer ahead of it.
  *
- * <p>A request that has the lock also needs a grant, the number for its fencing token. The grant is the id of the
+ * <p>A request that has the lock also needs a grant, the number for its fencing token. The grant is the ID of the
  * transaction that last wrote the queue's own node. A writer writes its name into this node and so gets a new grant.
  * Readers write nothing, so all readers between two writers have the same grant.
  *
  * <p>ZooKeeper deletes the queue's node some time after the queue became empty. If the node is created again, its
- * transaction id is higher than all earlier ones, so grants still rise.
+ * transaction ID is higher than all earlier ones, so grants still rise.
  */
 final class ReadWriteEntry extends QueueEntry {
     private final Access access;

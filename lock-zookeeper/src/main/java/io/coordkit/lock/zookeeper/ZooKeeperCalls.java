@@ -145,7 +145,7 @@ final class ZooKeeperCalls {
         return call(answered, answer -> curator.delete().inBackground(answer).forPath(path));
     }
 
-    /** Deletes a node. If this fails, Curator repeats it until the client is closed. */
+    /** Deletes a node. If this fails, Curator retries it until the client is closed. */
     CompletableFuture<CuratorEvent> deleteGuaranteed(String path) {
         return call(answer -> curator.delete().guaranteed().inBackground(answer).forPath(path));
     }

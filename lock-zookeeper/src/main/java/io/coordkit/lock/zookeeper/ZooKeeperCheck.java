@@ -15,7 +15,7 @@ final class ZooKeeperCheck {
     private ZooKeeperCheck() {}
 
     /**
-     * Refuses a client that is not started or not connected. Also refuses a session timeout that is too short for the
+     * Rejects a client that is not started or not connected. Also rejects a session timeout that is too short for the
      * TTL. Logs a warning if the session timeout is more than twice the TTL, because the locks of a dead process stay
      * blocked until its session ends.
      */
@@ -24,7 +24,7 @@ final class ZooKeeperCheck {
         SessionTimeouts.require(new ZooKeeperSession(curator).timeout(), ttl, log::warn);
     }
 
-    /** Refuses a client that is not connected, or may not read the nodes of the locks. */
+    /** Rejects a client that is not connected, or may not read the nodes of the locks. */
     static void requireAccess(CuratorFramework curator, KeyPrefix prefix) {
         ZooKeeperChecks.requireConnected(curator);
         ZooKeeperChecks.requireAccess(curator, prefix.path(ZooKeeperPaths.TOP));

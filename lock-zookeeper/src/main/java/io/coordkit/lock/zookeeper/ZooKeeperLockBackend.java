@@ -77,7 +77,7 @@ final class ZooKeeperLockBackend implements LockBackend {
 
     private ZooKeeperLockBackend(
             CuratorFramework curator, Duration ttl, KeyPrefix prefix, Runnable onClose, boolean isInspected) {
-        // ZooKeeper answers in order, so a repeated renewal cannot overtake a slow one. It only adds to the load.
+        // ZooKeeper answers in order, so a retried renewal cannot overtake a slow one. It only adds to the load.
         Duration quarter = ttl.dividedBy(4);
         this.renewalTimeouts = new CallTimeouts(quarter.compareTo(CALL_TIMEOUT) > 0 ? quarter : CALL_TIMEOUT);
         this.prefix = prefix;

@@ -14,13 +14,13 @@ import org.apache.curator.framework.CuratorFramework;
  * Each lock request is an ephemeral sequential node, and the node with the lowest number holds the lock.
  *
  * <p>Locks remain available if the ensemble loses a minority of its servers. Acquiring a free lock takes one round
- * trip. A release wakes only the next waiter. Each holder gets a fencing token, with which the guarded data can refuse
- * writes of older holders. The token is the id of the transaction that created the request's node, so it rises with
+ * trip. A release wakes only the next waiter. Each holder gets a fencing token, with which the guarded data can reject
+ * writes of older holders. The token is the ID of the transaction that created the request's node, so it rises with
  * every holder.
  *
  * <p>If the connection is lost, the client reports its locks as lost after two thirds of the session timeout. This time
  * counts from the moment when the last confirmed request to the leader was sent. The nodes of requests that have ended
- * are deleted, and a failed deletion is repeated until it succeeds. Empty queues are deleted too.
+ * are deleted, and a failed deletion is retried until it succeeds. Empty queues are deleted too.
  *
  * <p>A lock with a lease is a persistent node. When the lease has expired, the node is deleted by the next request for
  * that lock, or by the next call of {@code inspect} or {@code list}. Locks without a lease do not depend on the
@@ -29,7 +29,7 @@ import org.apache.curator.framework.CuratorFramework;
  * <h2>What is not promised</h2>
  *
  * <ul>
- *   <li>If the ensemble loses its data, fencing tokens start again from low numbers, and fences refuse them. Then raise
+ *   <li>If the ensemble loses its data, fencing tokens start again from low numbers, and fences reject them. Then raise
  *       the era, a number in the configuration of your fences. With a higher era, fences accept lower tokens
  *   <li>A lease ends by the wall clock of ZooKeeper's leader. If that clock is set forward, or the next leader's clock
  *       is ahead, running leases end earlier by the difference, and their holders are not told
@@ -47,7 +47,7 @@ import org.apache.curator.framework.CuratorFramework;
  *
  * <p>If a process dies, its locks stay blocked for the session timeout. With {@code connect}, the session timeout is
  * the TTL, within the limits of the servers' {@code minSessionTimeout} and {@code maxSessionTimeout}. A session timeout
- * shorter than three quarters of the TTL is refused.
+ * shorter than three quarters of the TTL is rejected.
  *
  * <p>{@code admin().list} reads the names of all locks in one answer. If you pass your own Curator client, the size of
  * an answer is limited by its {@code jute.maxbuffer}, 1 MiB by default. A larger answer ends the client's session, and
@@ -55,7 +55,7 @@ import org.apache.curator.framework.CuratorFramework;
  * {@code ZKClientConfig}. A connection that was opened by URI accepts 256 MiB.
  *
  * <p>{@code admin().page} also reads all names at once, and keeps them in memory until the last page. With your own
- * Curator client, it refuses if {@code jute.maxbuffer} has less than 256 bytes for each lock. By default, that allows
+ * Curator client, it fails if {@code jute.maxbuffer} has less than 256 bytes for each lock. By default, that allows
  * about 4,000 locks. If your names are longer, raise the limit further.
  *
  * <h2>Addresses</h2>

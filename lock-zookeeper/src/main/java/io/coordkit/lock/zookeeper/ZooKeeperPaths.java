@@ -11,7 +11,7 @@ import org.apache.curator.framework.api.CuratorEvent;
  * The paths and contents of the nodes in ZooKeeper. This is version 1 of the layout. All processes that use the same
  * ensemble must use the same paths, whatever their version of Coordkit.
  *
- * <p>In the table, a <em>candidate</em> is a lock request. Its id is {@code CLIENT-N}, where {@code CLIENT} is a name
+ * <p>In the table, a <em>candidate</em> is a lock request. Its ID is {@code CLIENT-N}, where {@code CLIENT} is a name
  * from {@link io.coordkit.lock.spi.ClientNames}. A <em>grant</em> is the number that a candidate gets when it acquires
  * the lock.
  *
@@ -20,7 +20,7 @@ import org.apache.curator.framework.api.CuratorEvent;
  * <tr><td>{@code /coordkit/lock-v1/NAME}</td><td>the queue of a mutex, a container node. The servers delete it when it
  * is empty</td></tr>
  * <tr><td>{@code CANDIDATE_SEQUENCE} in this queue</td><td>a candidate, an ephemeral node. It has no data, or the
- * reason for a forced release. The candidate with the lowest sequence number holds the lock. Its grant is the id of the
+ * reason for a forced release. The candidate with the lowest sequence number holds the lock. Its grant is the ID of the
  * transaction that created the node (czxid)</td></tr>
  * <tr><td>{@code CANDIDATE-gGRANT-tREQUESTED-nCHANGE-uEND_SEQUENCE} in this queue</td><td>a candidate that holds the
  * lock with a lease, a persistent node. It replaces the node with the same sequence number, and has the same kind of
@@ -29,7 +29,7 @@ import org.apache.curator.framework.api.CuratorEvent;
  * time of the ephemeral node, and {@code CHANGE} makes the name unique. Earlier versions write
  * {@code CANDIDATE-uEND_SEQUENCE}</td></tr>
  * <tr><td>{@code /coordkit/rw-v1/NAME}</td><td>the queue of a read-write lock, a container node. Its data are the name
- * of the node of the last writer that acquired the lock. The id of the transaction that wrote these data (mzxid) is the
+ * of the node of the last writer that acquired the lock. The ID of the transaction that wrote these data (mzxid) is the
  * grant of all holders until the next writer</td></tr>
  * <tr><td>{@code CANDIDATE-r_SEQUENCE}, {@code CANDIDATE-w_SEQUENCE} in this queue</td><td>a reader or a writer, an
  * ephemeral node. It has no data, or the reason for a forced release</td></tr>
@@ -37,7 +37,7 @@ import org.apache.curator.framework.api.CuratorEvent;
  *
  * <p>{@code NAME} is the lock's name in UTF-8. ASCII letters, digits, {@code -}, {@code _} and {@code :} are unchanged.
  * Each other byte becomes {@code %} and two upper-case hexadecimal digits. If the answer to the creation of a
- * candidate's node was lost, the client finds the node by the candidate's id.
+ * candidate's node was lost, the client finds the node by the candidate's ID.
  *
  * <p>A sequence number is an {@code int}. After the highest value, the servers continue with the lowest negative
  * number. So two sequence numbers are compared by the sign of their difference. This is correct as long as a queue has
@@ -91,7 +91,7 @@ final class ZooKeeperPaths {
                 : Optional.of(new String(reason, StandardCharsets.UTF_8));
     }
 
-    /** Returns the id of a lock request with an addition that says whether it is a reader or a writer. */
+    /** Returns the ID of a lock request with an addition that says whether it is a reader or a writer. */
     static String shared(String candidate, Access access) {
         return candidate + (access == Access.WRITE ? WRITER : READER);
     }

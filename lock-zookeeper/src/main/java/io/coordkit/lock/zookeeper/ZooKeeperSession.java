@@ -26,7 +26,7 @@ final class ZooKeeperSession {
     }
 
     /**
-     * The id of the current session, or 0 if there is none. On Curator's event thread, this is the session of the
+     * The ID of the current session, or 0 if there is none. On Curator's event thread, this is the session of the
      * latest answer.
      */
     long id() {

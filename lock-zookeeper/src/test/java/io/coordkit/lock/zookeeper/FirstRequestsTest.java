@@ -78,7 +78,7 @@ class FirstRequestsTest {
         return awaited.handle((value, failure) -> null).thenCompose(answered -> abandon(request));
     }
 
-    /** Repeats a call whose answer is late, as the lock client does. */
+    /** Retries a call whose answer is late, as the lock client does. */
     private static CompletableFuture<Void> abandon(Candidacy request) {
         return request.abandon()
                 .toCompletableFuture()

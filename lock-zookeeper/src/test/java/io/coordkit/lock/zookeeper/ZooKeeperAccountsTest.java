@@ -137,7 +137,7 @@ class ZooKeeperAccountsTest {
     }
 
     private static List<ACL> only(String login) throws Exception {
-        // ZooKeeper asks whether the list contains null, which List.of refuses.
+        // ZooKeeper asks whether the list contains null, which List.of rejects.
         return new ArrayList<>(
                 List.of(new ACL(Perms.ALL, new Id("digest", DigestAuthenticationProvider.generateDigest(login)))));
     }

@@ -36,7 +36,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Kits on gRPC servers of the application. */
+/** Coordkit instances on gRPC servers of the application. */
 @Tag("slow")
 @Tag("extended")
 class OneObjectOwnServerTest {

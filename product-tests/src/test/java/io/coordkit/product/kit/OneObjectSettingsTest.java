@@ -40,7 +40,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The settings of {@link Coordkit#on}, and the mistakes that it refuses. */
+/** The settings of {@link Coordkit#on}, and the mistakes that it rejects. */
 class OneObjectSettingsTest {
     private static final HttpAccess ACCESS = HttpAccess.secret("a-secret-that-no-message-shows");
     private static final InetSocketAddress ANY_PORT = new InetSocketAddress("localhost", 0);

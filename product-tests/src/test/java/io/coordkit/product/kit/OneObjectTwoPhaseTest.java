@@ -103,7 +103,7 @@ class OneObjectTwoPhaseTest {
         }
     }
 
-    /** The parameter names the part whose log is in another database. */
+    /** The parameter names the component whose log is in another database. */
     @ParameterizedTest
     @ValueSource(strings = {"neither", "tcc", "two-phase"})
     void listen_answers_alsoAfterTheLastParticipantIsRemoved(String moved) throws Exception {

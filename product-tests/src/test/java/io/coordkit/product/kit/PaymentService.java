@@ -18,7 +18,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
 
-/** A service with a saga and a destination. Uses only the API of the fourth release. */
+/** A service with a saga and a destination. Uses only the API of release 4. */
 public final class PaymentService {
     final List<String> keys = new CopyOnWriteArrayList<>();
     final Saga<String> saga = payment(1);

@@ -156,7 +156,7 @@ class OutsideProjectIT {
         return Files.readString(project(project).resolve("tree"));
     }
 
-    /** The versions in the dependency tree of a project, by group id. */
+    /** The versions in the dependency tree of a project, by group ID. */
     private static Map<String, Set<String>> versions(String project) throws IOException {
         return ARTIFACT.matcher(tree(project))
                 .results()

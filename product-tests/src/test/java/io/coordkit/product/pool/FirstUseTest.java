@@ -29,7 +29,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A part that opens at its first use never waits for a connection that its callers hold. */
+/** A component that opens at its first use never waits for a connection that its callers hold. */
 @Timeout(180)
 @Tag("extended")
 class FirstUseTest {

@@ -50,7 +50,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** All parts on a pool take the connections for the application's code from one budget. */
+/** All components on a pool take the connections for the application's code from one budget. */
 @Timeout(180)
 @Tag("extended")
 class OneBudgetTest {
@@ -356,7 +356,9 @@ class OneBudgetTest {
         }
     }
 
-    /** During the outside calls, the pool shows no connections, so more deliveries begin than the budget has permits. */
+    /**
+     * During the external calls, the pool shows no connections, so more deliveries begin than the budget has permits.
+     */
     @Test
     void deliveriesThatWriteAfterAnOutsideCall_stayInTheBudget() throws Exception {
         CountDownLatch calls = new CountDownLatch(8);

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** A data source that chooses its database by the tenant sees the tenant of the opener, except in own writes. */
+/** A data source that chooses its database by the tenant sees the tenant of the opener, except in local work. */
 @Tag("extended")
 class TenantsTest {
     private static final ThreadLocal<String> TENANT = new InheritableThreadLocal<>();

@@ -1,4 +1,4 @@
-/** Tests of all parts on one pool of the application. */
+/** Tests of all components on one pool of the application. */
 @NullMarked
 package io.coordkit.product.pool;
 

@@ -9,8 +9,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * A database and two instances of the shop, with proxies between them. One instance has all parts on the application's
- * pool, and serves HTTP. The other one gives its parts a JDBC URL, and serves gRPC.
+ * A database and two instances of the shop, with proxies between them. One instance has all components on the
+ * application's pool, and serves HTTP. The other one gives its components a JDBC URL, and serves gRPC.
  */
 final class Deployment implements AutoCloseable {
     static final Duration TIMEOUT = Duration.ofMinutes(4);

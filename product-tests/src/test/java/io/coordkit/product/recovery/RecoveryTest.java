@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** After a fault, a service with all parts becomes well again under its load, without a restart or an operator. */
+/** After a fault, a service with all components becomes well again under its load, without a restart or an operator. */
 @Tag("slow")
 @Tag("extended")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)

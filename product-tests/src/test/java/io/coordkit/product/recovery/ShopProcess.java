@@ -28,7 +28,7 @@ final class ShopProcess {
     /** At full size, sales queue for about 2 s. That is more than they may wait during an overload. */
     private static final int SELLERS = TestSize.of(8, 12);
 
-    /** Three spare connections, and the one that listens for notifications. */
+    /** Three reserved connections, and the one that listens for notifications. */
     private static final int KEPT = 4;
 
     private static final int BURST = 100;
@@ -40,7 +40,7 @@ final class ShopProcess {
         FILL_POOL,
         FAIL,
         MEND,
-        /** Ends the load, and waits until the kit is idle. */
+        /** Ends the load, and waits until the Coordkit instance is idle. */
         DRAIN,
         CLOSE
     }

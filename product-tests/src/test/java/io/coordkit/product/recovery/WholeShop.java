@@ -25,7 +25,7 @@ import java.util.UUID;
 import javax.sql.DataSource;
 import org.postgresql.xa.PGXADataSource;
 
-/** A service with all parts and their default settings. Its remote participants run in its other instance. */
+/** A service with all components and their default settings. Its remote participants run in its other instance. */
 final class WholeShop {
     private static final ParticipantType<String, Void> STOCK = ParticipantType.of("stock", Codec.text());
     private static final ParticipantType<String, Void> WALLET = ParticipantType.of("wallet", Codec.text());

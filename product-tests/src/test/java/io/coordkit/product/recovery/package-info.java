@@ -1,4 +1,4 @@
-/** Two instances of a service with all parts run under load, while faults come and go. */
+/** Two instances of a service with all components run under load, while faults come and go. */
 @NullMarked
 package io.coordkit.product.recovery;
 

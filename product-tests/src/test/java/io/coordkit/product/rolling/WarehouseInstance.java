@@ -22,8 +22,8 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BiConsumer;
 
 /**
- * One instance of a warehouse. Its kit listens for TCC and sagas. Its participant of two-phase commit has a server of
- * the application, on a second port.
+ * One instance of a warehouse. Its Coordkit instance listens for TCC and sagas. Its participant of two-phase commit has
+ * a server of the application, on a second port.
  */
 final class WarehouseInstance implements AutoCloseable {
     static final ParticipantType<String, Void> LEDGER = ParticipantType.of("ledger", Codec.text());

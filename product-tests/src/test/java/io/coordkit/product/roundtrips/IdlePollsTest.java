@@ -55,7 +55,7 @@ class IdlePollsTest {
 
     @ParameterizedTest
     @EnumSource
-    @SuppressWarnings("try") // the kit works in the background
+    @SuppressWarnings("try") // the Coordkit instance works in the background
     void idleParts_shareTheirPolls_andFindWhatOtherProcessesLeave(Database kind) throws Exception {
         try (Bookshop shop = new Bookshop(kind);
                 Coordkit kit = open(watched(DataSource.class, shop.pool))) {
@@ -73,7 +73,7 @@ class IdlePollsTest {
         }
     }
 
-    /** If each part polled by itself, as many statements as there are parts would take only one interval. */
+    /** If each component polled by itself, as many statements as there are components would take only one interval. */
     private boolean isQuiet(String table) {
         List<Long> times = sent.stream()
                 .filter(statement -> statement.sql().matches("(?s).*\\b" + table + "\\b.*"))

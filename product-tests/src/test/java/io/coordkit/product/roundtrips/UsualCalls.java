@@ -32,7 +32,10 @@ import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
 import org.jspecify.annotations.Nullable;
 
-/** The calls of {@link RoundTripsTest}. The kits reach the database through a {@link Wire}, and the test's own checks do not. */
+/**
+ * The calls of {@link RoundTripsTest}. The Coordkit instances reach the database through a {@link Wire}, and the test's
+ * own checks do not.
+ */
 final class UsualCalls implements AutoCloseable {
     private static final ParticipantType<String, Void> STOCK = ParticipantType.of("stock", Codec.text());
     private static final ParticipantType<String, Void> WALLET = ParticipantType.of("wallet", Codec.text());

@@ -1,4 +1,4 @@
-/** Counts the requests that the parts send to their stores. */
+/** Counts the requests that the components send to their stores. */
 @NullMarked
 package io.coordkit.product.roundtrips;
 

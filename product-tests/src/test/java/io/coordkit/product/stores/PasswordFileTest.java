@@ -32,7 +32,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** All parts that open connections to a database follow a change of its password, without a restart. */
+/** All components that open connections to a database follow a change of its password, without a restart. */
 @Execution(ExecutionMode.CONCURRENT)
 class PasswordFileTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);

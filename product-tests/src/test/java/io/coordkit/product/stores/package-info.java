@@ -1,4 +1,4 @@
-/** Tests of all parts with the accounts and the isolation levels of their stores. */
+/** Tests of all components with the accounts and the isolation levels of their stores. */
 @NullMarked
 package io.coordkit.product.stores;
 

@@ -22,7 +22,7 @@ class InternalPackagesTest {
             // Health.
             modules("id-* txn-* coord-kafka coord-spring").mayUse("internal.health"),
 
-            // Locks and ids.
+            // Locks and IDs.
             modules("lock-* coord-memory redis-client").mayUse("lock.internal"),
             modules("lock-etcd lock-zookeeper lock-sql lock-redlock").mayUse("lock.internal.backend"),
             modules("id-*").mayUse("id.internal"),
@@ -122,7 +122,7 @@ class InternalPackagesTest {
                         .containsAll(permission.packages()));
     }
 
-    /** Java refuses such jars on the module path. */
+    /** Java rejects such jars on the module path. */
     @Test
     void noPackage_isSplitBetweenModules() {
         Map<String, Set<String>> modulesByPackage = MainCode.CLASSES.stream()

@@ -107,7 +107,7 @@ class PackageCirclesTest {
     }
 
     /**
-     * All parts use a few basic types that share their package with the code that opens the parts.
+     * All components use a few basic types that share their package with the code that opens the components.
      * If these uses counted, nearly all of {@code coord-api} would be one circle.
      */
     private static boolean isExempt(Dependency use) {

@@ -33,7 +33,10 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The application's code violates a constraint. Each part reports the database's sentence, and not the user's data. */
+/**
+ * The application's code violates a constraint. Each component reports the database's sentence, and not the user's
+ * data.
+ */
 @Tag("extended")
 class CauseFirstTest {
     private static final String CAUSE = "ERROR: new row for relation \"effect\" violates check constraint \"never\"";

@@ -277,7 +277,7 @@ class ParticipantEntryTest {
         return new Participant(id -> saga.act(actionOf(id)).thenApply(TryReply::reply), saga.gate(), saga::close);
     }
 
-    /** Opens a participant as a kit does, because these two builders take no hook. */
+    /** Opens a participant as a Coordkit instance does, because these two builders take no hook. */
     private AutoCloseable withHook(ParticipantSteps<String, Void> steps) {
         ServiceDescription service =
                 new ServiceBuilder(shop.pool).hook(HookRunner.of(hook)).build();

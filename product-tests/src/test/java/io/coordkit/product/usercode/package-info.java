@@ -1,4 +1,4 @@
-/** Tests that all parts treat the application's code and its failures alike. */
+/** Tests that all components treat the application's code and its failures alike. */
 @NullMarked
 package io.coordkit.product.usercode;
 

@@ -22,7 +22,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** Uses the parts of Coordkit that the settings in its arguments name. Prints "works", or why they are refused. */
+/**
+ * Uses the components of Coordkit that the settings in its arguments name. Prints "works", or why they are rejected.
+ */
 public final class Main {
     private Main() {}
 

@@ -23,8 +23,8 @@ import org.slf4j.LoggerFactory;
  *   <li><b>Half-open:</b> only that call passes. If it succeeds, the breaker closes, otherwise it opens again.
  * </ul>
  *
- * <p>New work begins with {@link #require}, so it is refused before anything is stored. A participant that refuses or is
- * busy has answered, so this is no failure. Thread-safe.
+ * <p>New work begins with {@link #require}, so it is rejected before anything is stored. A participant that refuses or
+ * is busy has answered, so this is no failure. Thread-safe.
  */
 public final class ServiceBreaker {
     private static final Logger log = LoggerFactory.getLogger(ServiceBreaker.class);

@@ -64,7 +64,7 @@ public enum CallFailure {
         return httpStatus;
     }
 
-    /** Whether the same request can succeed later. Repeat it with the same order number or delivery number. */
+    /** Whether the same request can succeed later. Retry it with the same order number or delivery number. */
     public boolean isRepeatable() {
         return repeatable;
     }

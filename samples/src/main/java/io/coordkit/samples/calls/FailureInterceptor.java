@@ -34,7 +34,7 @@ public final class FailureInterceptor implements ServerInterceptor {
         }
     }
 
-    /** Closes the call once. A service may end its calls while one of them fails, and gRPC refuses a second close. */
+    /** Closes the call once. A service may end its calls while one of them fails, and gRPC rejects a second close. */
     private final class OnceClosed<Q, R> extends SimpleForwardingServerCall<Q, R> {
         private final AtomicBoolean closed = new AtomicBoolean();
 

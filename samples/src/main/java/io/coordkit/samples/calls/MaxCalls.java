@@ -12,8 +12,8 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Refuses calls with RESOURCE_EXHAUSTED while too many others are running. Otherwise a rush of callers would wait for so
- * long that all of them give up, although the service works as fast as it can. Thread-safe.
+ * Rejects calls with RESOURCE_EXHAUSTED while too many others are running. Otherwise a rush of callers would wait for
+ * so long that all of them give up, although the service works as fast as it can. Thread-safe.
  */
 public final class MaxCalls implements ServerInterceptor {
     private final int max;

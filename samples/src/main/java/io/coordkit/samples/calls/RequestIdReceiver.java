@@ -8,7 +8,7 @@ import io.grpc.ServerInterceptor;
 import io.grpc.Status;
 
 /**
- * Gives each call of a server a request id and a trace, see {@link RequestIds}. The id is in all log lines of the call,
+ * Gives each call of a server a request ID and a trace, see {@link RequestIds}. The ID is in all log lines of the call,
  * and is returned to the caller in the metadata {@code x-request-id}. Thread-safe.
  */
 public final class RequestIdReceiver implements ServerInterceptor {
@@ -19,7 +19,7 @@ public final class RequestIdReceiver implements ServerInterceptor {
         return new WithIds<>(ids.call(() -> next.startCall(new Answering<>(call, ids), metadata)), ids);
     }
 
-    /** Returns the id with the first message, or with the status if there is no message. */
+    /** Returns the ID with the first message, or with the status if there is no message. */
     private static final class Answering<Q, R> extends SimpleForwardingServerCall<Q, R> {
         private final RequestIds ids;
         private volatile boolean begun;

@@ -8,7 +8,7 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.Metadata;
 import io.grpc.MethodDescriptor;
 
-/** Sends the request id and the trace of the current thread with each call, see {@link RequestIds}. Thread-safe. */
+/** Sends the request ID and the trace of the current thread with each call, see {@link RequestIds}. Thread-safe. */
 public final class RequestIdSender implements ClientInterceptor {
     @Override
     public <Q, R> ClientCall<Q, R> interceptCall(MethodDescriptor<Q, R> method, CallOptions options, Channel next) {

@@ -10,10 +10,10 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.MDC;
 
 /**
- * The ids by which all log lines about a request can be found, in both services. While a thread works for a request,
+ * The IDs by which all log lines about a request can be found, in both services. While a thread works for a request,
  * they are in its MDC, where log lines and Coordkit's transactions read them. Immutable.
  *
- * @param requestId the caller's own id in the metadata {@code x-request-id}, otherwise the trace id
+ * @param requestId the caller's own ID in the metadata {@code x-request-id}, otherwise the trace ID
  * @param traceId of the W3C header {@code traceparent}
  * @param spanId of the same header
  */
@@ -26,7 +26,7 @@ record RequestIds(String requestId, String traceId, String spanId) {
 
     private static final Pattern VALID_TRACE = Pattern.compile("00-([0-9a-f]{32})-([0-9a-f]{16})-[0-9a-f]{2}");
 
-    /** Reads the ids of a call, and creates those that are missing or malformed. */
+    /** Reads the IDs of a call, and creates those that are missing or malformed. */
     static RequestIds of(Metadata metadata) {
         Matcher trace = VALID_TRACE.matcher(text(metadata.get(TRACEPARENT)));
         String traceId = trace.matches() ? trace.group(1) : hex(32);
@@ -35,7 +35,7 @@ record RequestIds(String requestId, String traceId, String spanId) {
         return new RequestIds(VALID_ID.matcher(id).matches() ? id : traceId, traceId, spanId);
     }
 
-    /** The ids of the request for which this thread works; empty if there is none. */
+    /** The IDs of the request for which this thread works; empty if there is none. */
     static Optional<RequestIds> current() {
         String traceId = text(MDC.get("traceId"));
         String spanId = text(MDC.get("spanId"));
@@ -45,7 +45,7 @@ record RequestIds(String requestId, String traceId, String spanId) {
                 : Optional.of(new RequestIds(requestId.isEmpty() ? traceId : requestId, traceId, spanId));
     }
 
-    /** Adds the ids to the metadata of a call, unless a tracing library has added its own. */
+    /** Adds the IDs to the metadata of a call, unless a tracing library has added its own. */
     void addTo(Metadata metadata) {
         if (!metadata.containsKey(REQUEST_ID)) {
             metadata.put(REQUEST_ID, requestId);
@@ -55,7 +55,7 @@ record RequestIds(String requestId, String traceId, String spanId) {
         }
     }
 
-    /** Runs a task whose log lines have these ids. */
+    /** Runs a task whose log lines have these IDs. */
     void run(Runnable task) {
         call(() -> {
             task.run();
@@ -63,7 +63,7 @@ record RequestIds(String requestId, String traceId, String spanId) {
         });
     }
 
-    /** Runs a task whose log lines have these ids, and returns its result. */
+    /** Runs a task whose log lines have these IDs, and returns its result. */
     <T> T call(Supplier<T> task) {
         MDC.put("requestId", requestId);
         MDC.put("traceId", traceId);

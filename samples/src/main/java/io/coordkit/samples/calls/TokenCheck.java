@@ -6,7 +6,7 @@ import io.grpc.ServerCallHandler;
 import io.grpc.ServerInterceptor;
 import io.grpc.health.v1.HealthGrpc;
 
-/** Refuses calls without a right token. Health checks need none. Thread-safe. */
+/** Rejects calls without a right token. Health checks need none. Thread-safe. */
 public final class TokenCheck implements ServerInterceptor {
     private final Tokens tokens;
 

@@ -1,4 +1,4 @@
-/** What every gRPC call has: request id, trace, token, deadline, and a status for each failure. */
+/** What every gRPC call has: request ID, trace, token, deadline, and a status for each failure. */
 @NullMarked
 package io.coordkit.samples.calls;
 

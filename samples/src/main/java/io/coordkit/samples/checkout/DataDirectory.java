@@ -19,7 +19,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The directory in which the started services keep their databases, logs and process ids. A file lock ensures that only
+ * The directory in which the started services keep their databases, logs and process IDs. A file lock ensures that only
  * one checkout uses it at a time. The lock ends with the process, even after a kill. Not thread-safe.
  */
 public final class DataDirectory implements AutoCloseable {

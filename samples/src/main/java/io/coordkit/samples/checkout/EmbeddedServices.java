@@ -140,7 +140,7 @@ final class EmbeddedServices implements AutoCloseable {
         return configuration.start(InventoryProcesses.name(number), InventoryMain.class, arguments);
     }
 
-    /** Kills the first inventory service as {@code kill -9} does. Returns its process id. */
+    /** Kills the first inventory service as {@code kill -9} does. Returns its process ID. */
     long killInventory() throws InterruptedException {
         return inventories.kill(1);
     }

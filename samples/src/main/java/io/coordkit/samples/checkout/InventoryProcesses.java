@@ -47,7 +47,7 @@ final class InventoryProcesses implements AutoCloseable {
         return number == 1 ? EmbeddedServices.INVENTORY : EmbeddedServices.INVENTORY + "-" + number;
     }
 
-    /** Kills a process as {@code kill -9} does. Returns its process id. */
+    /** Kills a process as {@code kill -9} does. Returns its process ID. */
     long kill(int number) throws InterruptedException {
         ServiceProcess process = processes.get(number - 1);
         process.kill();

@@ -14,12 +14,12 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A file with the id and port of a process. A later run can find the process with it after the parent process was
+ * A file with the ID and port of a process. A later run can find the process with it after the parent process was
  * killed.
  *
  * @param file the path of the file
  * @param directory the data directory. The command lines of the sample's processes contain it, so they can be
- *     distinguished from an unrelated process that got the same id later
+ *     distinguished from an unrelated process that got the same ID later
  */
 record PidFile(Path file, Path directory) {
     private static final Logger log = LoggerFactory.getLogger(PidFile.class);

@@ -18,7 +18,7 @@ final class RedisPing {
 
     private RedisPing() {}
 
-    /** Returns the process id that Redis reports, or empty if no Redis answers. */
+    /** Returns the process ID that Redis reports, or empty if no Redis answers. */
     static Optional<Long> processId(int port) {
         try (Socket socket = new Socket()) {
             socket.setSoTimeout(TIMEOUT_MILLIS);

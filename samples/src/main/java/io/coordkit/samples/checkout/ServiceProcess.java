@@ -143,7 +143,7 @@ public final class ServiceProcess implements AutoCloseable {
         return port;
     }
 
-    /** The process id. */
+    /** The process ID. */
     public long pid() {
         return process.pid();
     }

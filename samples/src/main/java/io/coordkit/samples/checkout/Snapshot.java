@@ -11,7 +11,7 @@ import java.util.List;
 /**
  * The contents of both databases, read while no order was in progress.
  *
- * @param unfinishedGids the ids of unfinished transactions, at most 100
+ * @param unfinishedGids the IDs of unfinished transactions, at most 100
  */
 record Snapshot(
         List<ProductAudit> products,

@@ -68,7 +68,7 @@ final class OptionFile implements Source {
     }
 
     /**
-     * Refuses names that are not options of the program.
+     * Rejects names that are not options of the program.
      *
      * @param options the names of its options, without dashes at the beginning
      */

@@ -32,7 +32,7 @@ final class PlaceFlags {
 
     private PlaceFlags() {}
 
-    /** Reads these options only. If they are malformed, they count as missing, and the program refuses them later. */
+    /** Reads these options only. If they are malformed, they count as missing, and the program rejects them later. */
     static PlaceFlags of(String... arguments) {
         PlaceFlags flags = new PlaceFlags();
         try {

@@ -133,7 +133,7 @@ public final class OrderFile {
     }
 
     /**
-     * Refuses a line without an order number. The line could belong to any order of the file, so every order could be
+     * Rejects a line without an order number. The line could belong to any order of the file, so every order could be
      * incomplete.
      */
     private void requireNumber(int lineNumber, String orderNo, List<String> cells) {

@@ -28,7 +28,7 @@ public final class ProductFile {
     public record Product(String sku, long priceCents, long stock) {}
 
     /**
-     * Returns the products in the order of the file. A file with any mistake is refused, because the ledger depends on
+     * Returns the products in the order of the file. A file with any mistake is rejected, because the ledger depends on
      * the stock.
      *
      * @throws StartupException if the file does not exist or has a malformed line; the message names the first one

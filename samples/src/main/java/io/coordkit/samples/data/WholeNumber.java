@@ -8,8 +8,8 @@ import java.util.regex.Pattern;
 
 /**
  * Reads whole numbers as spreadsheets save them: {@code 1234}, {@code 1234.00}, {@code 1234,0}, {@code 1 234},
- * {@code 1.234,00}, {@code 1,234,567} or {@code 1.234E+03}. {@code 1.234} and {@code 1,234} are refused, because the
- * separator may stand for thousands or for a fraction. {@code 1.2E+06} is refused, because it may have been rounded.
+ * {@code 1.234,00}, {@code 1,234,567} or {@code 1.234E+03}. {@code 1.234} and {@code 1,234} are rejected, because the
+ * separator may stand for thousands or for a fraction. {@code 1.2E+06} is rejected, because it may have been rounded.
  */
 final class WholeNumber {
     private static final String NO_FRACTION = "(?:[.,]0{1,2})?";

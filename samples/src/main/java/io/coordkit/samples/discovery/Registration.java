@@ -14,7 +14,7 @@ import org.slf4j.LoggerFactory;
  * is registered again within a few seconds. If the process is killed, the store deletes the registration after 10 s.
  *
  * <p>Register when the server accepts calls. Close the registration before the server, so that no client finds a server
- * that refuses calls. Thread-safe.
+ * that rejects calls. Thread-safe.
  */
 public final class Registration implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(Registration.class);

@@ -6,7 +6,7 @@ import io.javalin.http.HttpStatus;
 import java.util.Set;
 
 /**
- * Lets pages of other origins call the gateway. Browsers enforce this. Javalin's own plugin would refuse the requests
+ * Lets pages of other origins call the gateway. Browsers enforce this. Javalin's own plugin would reject the requests
  * of the gateway's page, because the origin of the page is not in the list. Thread-safe.
  *
  * @param origins for example {@code https://shop.example}

@@ -50,7 +50,7 @@ final class Errors {
         });
     }
 
-    /** The exception by which the gateway itself refuses a request. */
+    /** The exception by which the gateway itself rejects a request. */
     static HttpResponseException refused(HttpStatus status, String message) {
         return new HttpResponseException(status.getCode(), message);
     }

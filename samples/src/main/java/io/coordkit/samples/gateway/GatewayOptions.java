@@ -25,7 +25,7 @@ public record GatewayOptions(String host, int port, List<String> origins, int ma
         origins = List.copyOf(origins);
     }
 
-    /** Listens on the loopback address, so only this machine can connect. Foreign pages are refused. */
+    /** Listens on the loopback address, so only this machine can connect. Foreign pages are rejected. */
     public static GatewayOptions local(int port) {
         return new GatewayOptions("127.0.0.1", port, List.of(), DEFAULT_MAX_BODY);
     }

@@ -48,7 +48,7 @@ final class OrderStream implements AutoCloseable {
             if (!Objects.requireNonNullElse(http.header("Accept"), "").contains("text/event-stream")) {
                 throw Errors.refused(HttpStatus.NOT_ACCEPTABLE, "Send the header Accept: text/event-stream");
             }
-            latest(http); // refused before the stream begins
+            latest(http); // rejected before the stream begins
             if (http.method().equals(HandlerType.HEAD)) {
                 http.contentType("text/event-stream");
             } else {

@@ -5,7 +5,7 @@ import java.util.UUID;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
-/** The id by which one HTTP request can be found in the logs of all services. */
+/** The ID by which one HTTP request can be found in the logs of all services. */
 final class RequestId {
     /** The name of the HTTP header and of the gRPC metadata. */
     static final String HEADER = "x-request-id";
@@ -14,7 +14,7 @@ final class RequestId {
 
     private RequestId() {}
 
-    /** Takes over the id that the caller has sent, or creates one if there is none or it is malformed. */
+    /** Takes over the ID that the caller has sent, or creates one if there is none or it is malformed. */
     static void choose(Context http) {
         String sent = http.header(HEADER);
         String id = sent != null && VALID.matcher(sent).matches()

@@ -26,7 +26,7 @@ public record Services(ManagedChannel order, ManagedChannel inventory) {
     }
 
     /**
-     * Prepares a call with the id of the HTTP request and a deadline.
+     * Prepares a call with the ID of the HTTP request and a deadline.
      *
      * @param limit how long the call may take
      */
@@ -34,7 +34,7 @@ public record Services(ManagedChannel order, ManagedChannel inventory) {
         return tagged(stub, requestId).withDeadlineAfter(limit.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Prepares a call with the id of the HTTP request and without a deadline. */
+    /** Prepares a call with the ID of the HTTP request and without a deadline. */
     static <S extends AbstractStub<S>> S tagged(S stub, String requestId) {
         if (stub.getChannel() instanceof ManagedChannel channel) {
             // The service may be back already. Without this, the channel could wait for up to two minutes.

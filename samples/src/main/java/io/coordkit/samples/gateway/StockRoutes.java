@@ -58,7 +58,7 @@ final class StockRoutes {
                     .setLine(line)
                     .build();
             if (!call.write(request)) {
-                break; // the service has refused the delivery, and read() throws its reason
+                break; // the service has rejected the delivery, and read() throws its reason
             }
         }
         call.halfClose();

@@ -23,7 +23,7 @@ import org.jdbi.v3.core.statement.PreparedBatch;
  * deadlocks. If the customer has a basket for the order, its units are used first. Thread-safe.
  */
 final class Reservations {
-    /** The tag for the ids of reservation rows. */
+    /** The tag for the IDs of reservation rows. */
     static final String ID_TAG = "reservation";
 
     /** The beginning of the names of all product locks. */

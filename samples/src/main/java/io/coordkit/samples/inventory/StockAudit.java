@@ -88,7 +88,7 @@ final class StockAudit {
                 .list();
     }
 
-    /** Reads the rows by id in parts, so that the memory does not grow with the database. */
+    /** Reads the rows by ID in parts, so that the memory does not grow with the database. */
     private static void reservations(Handle handle, Consumer<InventoryAudit> parts) {
         long last = Long.MIN_VALUE;
         while (true) {

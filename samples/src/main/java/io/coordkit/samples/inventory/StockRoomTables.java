@@ -9,7 +9,7 @@ import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The tables that the first release did not have. */
+/** The tables that release 1 did not have. */
 record StockRoomTables(Deliveries deliveries, Baskets baskets) {
     private static final Logger log = LoggerFactory.getLogger(StockRoomTables.class);
 

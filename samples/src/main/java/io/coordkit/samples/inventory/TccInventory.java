@@ -65,7 +65,7 @@ record TccInventory(DataSource database, Reservations reservations, SqlFence fen
     }
 
     /**
-     * Try, confirm and cancel. Each is one database transaction, and takes effect once, however often it is called.
+     * Try, confirm and cancel. Each is one database transaction, and is idempotent.
      * Confirm and cancel need no locks, because they change only what their own try has reserved.
      */
     TccListSteps<ReserveRequest, Void> steps(JournaledIds ids) {
@@ -84,7 +84,7 @@ record TccInventory(DataSource database, Reservations reservations, SqlFence fen
 
     /**
      * A process can lose a lock without knowing it, for example in a long pause. So each product's row keeps the token
-     * of the newest lock holder, and refuses older ones. The try then fails, and is repeated with new locks.
+     * of the newest lock holder, and rejects older ones. The try then fails, and is retried with new locks.
      */
     void checkTokens(Handle handle, ReserveRequest order, Function<String, Hold> holds) throws SQLException {
         for (Line line : order.getLinesList()) {

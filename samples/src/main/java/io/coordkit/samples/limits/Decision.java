@@ -6,8 +6,8 @@ import java.time.temporal.ChronoUnit;
 /**
  * Whether a call passes.
  *
- * @param delay if the call passes, the time before it may run. If it is refused, the time after which the next call can
- *     pass
+ * @param delay if the call passes, the time before it may run. If it is rejected, the time after which the next call
+ *     can pass
  */
 record Decision(boolean passes, Duration delay) {
     private static final Decision AT_ONCE = new Decision(true, Duration.ZERO);

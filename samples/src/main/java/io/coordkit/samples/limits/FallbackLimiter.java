@@ -10,7 +10,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Counts calls in Redis while it answers. While it does not, each process counts its own calls and has the whole limit.
- * So calls are never refused because Redis is away, but several processes together let more calls pass. Both changes
+ * So calls are never rejected because Redis is away, but several processes together let more calls pass. Both changes
  * are logged once. During the failure, one call per second tries Redis again. Thread-safe.
  */
 final class FallbackLimiter implements RateLimiter {

@@ -2,7 +2,7 @@ package io.coordkit.samples.limits;
 
 /**
  * Calls go into a bucket and leave it evenly, {@code calls} per period. So a call runs at once or waits for its turn.
- * If {@code burst} calls wait already, the call is refused.
+ * If {@code burst} calls wait already, the call is rejected.
  *
  * <p><b>At worst {@code calls} calls pass within any window of one period</b>, and they are evenly spaced. Choose this
  * algorithm to protect a system that cannot serve several calls at once, and if callers can wait.

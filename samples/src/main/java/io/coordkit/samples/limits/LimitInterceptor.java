@@ -14,7 +14,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * Refuses calls above a rate limit with RESOURCE_EXHAUSTED. The trailer {@code retry-after} says after how many seconds
+ * Rejects calls above a rate limit with RESOURCE_EXHAUSTED. The trailer {@code retry-after} says after how many seconds
  * the caller should try again. It is the same as the HTTP header {@code Retry-After}, and rounded up.
  *
  * <p>A stream counts as one call, with any number of messages. With a {@link LeakyBucket}, a call waits for its turn on

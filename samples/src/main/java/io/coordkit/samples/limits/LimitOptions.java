@@ -40,7 +40,7 @@ public final class LimitOptions {
                     + LimitRedis.PASSWORD + ".")
     private @Nullable String redis;
 
-    /** Refuses a malformed limit before the service opens anything. */
+    /** Rejects a malformed limit before the service opens anything. */
     static final class Checked implements ITypeConverter<String> {
         @Override
         public String convert(String value) {

@@ -4,7 +4,7 @@ package io.coordkit.samples.limits;
 @FunctionalInterface
 interface RateLimiter {
     /**
-     * Counts a call if it passes. A refused call is not counted.
+     * Counts a call if it passes. A rejected call is not counted.
      *
      * @param caller the callers are counted separately
      */

@@ -2,7 +2,7 @@ package io.coordkit.samples.limits;
 
 /**
  * A bucket holds up to {@code burst} tokens. It gets {@code calls} tokens per period, evenly over time. Each call takes
- * one token, and is refused if there is none.
+ * one token, and is rejected if there is none.
  *
  * <p><b>At worst {@code burst + calls - 1} calls pass within any window of one period:</b> a full bucket at its start,
  * and all tokens that arrive until its end. Choose this algorithm if callers are idle for some time and then need

@@ -12,7 +12,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Adds the column {@code cancel_kind} to a table {@code orders} of the first release. Services of the first release can
+ * Adds the column {@code cancel_kind} to a table {@code orders} of release 1. Services of release 1 can
  * use the table before and after that, because their statements name the columns that they need.
  */
 final class CancelKindColumn {
@@ -21,7 +21,7 @@ final class CancelKindColumn {
     /** The name of the old table on H2 while its rows are copied. */
     private static final String OLD = "orders_before_cancel_kind";
 
-    /** The columns of the first release. */
+    /** The columns of release 1. */
     private static final String RELEASED = "order_no, order_id, gid, customer, state, reason, amount_cents";
 
     /** The beginning of the SQL states for a table or column that does not exist. */
@@ -71,7 +71,7 @@ final class CancelKindColumn {
     /**
      * Copies the rows to a new table. H2's own {@code ALTER TABLE} does so too, but after a crash at the wrong moment
      * there would be no table {@code orders}. Here the old table exists until the copy is complete, and the next start
-     * repeats an interrupted copy.
+     * retries an interrupted copy.
      */
     private static boolean copyOnH2(Connection connection, Statement statement) throws SQLException {
         if (!exists(statement, "orders", "cancel_kind")) {

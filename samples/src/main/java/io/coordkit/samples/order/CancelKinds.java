@@ -43,7 +43,7 @@ final class CancelKinds {
      * Why an order was cancelled, in words for its customer; empty if it was not cancelled.
      *
      * @param reason the stored reason. It is shown only for {@link CancelKind#OUT_OF_STOCK}, where the inventory
-     *     service has written it for customers. Other reasons that the first release stored may contain statements,
+     *     service has written it for customers. Other reasons that release 1 stored may contain statements,
      *     values and addresses
      */
     static String text(CancelKind kind, String reason) {

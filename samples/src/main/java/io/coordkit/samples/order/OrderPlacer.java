@@ -14,7 +14,7 @@ import java.util.List;
 /**
  * Places each order once, even if it is submitted several times: at the same time, later, or after a crash.
  *
- * <p>The order is first stored as PENDING. The unique key of the order number prevents a second order. The id of the
+ * <p>The order is first stored as PENDING. The unique key of the order number prevents a second order. The ID of the
  * transaction that places the order contains the order number. So there are three cases after a crash:
  *
  * <ul>
@@ -36,7 +36,7 @@ final class OrderPlacer {
     private final Duration timeout;
 
     /**
-     * @param ids the ids of new orders
+     * @param ids the IDs of new orders
      * @param timeout how long a transaction may stay undecided
      */
     OrderPlacer(JournaledIds ids, OrderTransactions transactions, OrderStore store, Duration timeout) {

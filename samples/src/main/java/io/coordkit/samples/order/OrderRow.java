@@ -13,7 +13,7 @@ import io.coordkit.samples.proto.PlaceOrderReply;
  */
 record OrderRow(String orderNo, long orderId, OrderState state, String reason, CancelKind kind, long amountCents) {
 
-    /** The beginning of each order's transaction id. The order number follows. */
+    /** The beginning of each order's transaction ID. The order number follows. */
     static final String GID_PREFIX = "order:";
 
     /** A new order. */
@@ -21,7 +21,7 @@ record OrderRow(String orderNo, long orderId, OrderState state, String reason, C
         return new OrderRow(orderNo, orderId, OrderState.PENDING, "", CancelKind.CANCEL_KIND_UNSPECIFIED, amountCents);
     }
 
-    /** The id of the transaction that places an order. It is the same at every attempt, so the order is placed once. */
+    /** The ID of the transaction that places an order. It is the same at every attempt, so the order is placed once. */
     static String gid(String orderNo) {
         return GID_PREFIX + orderNo;
     }

@@ -32,7 +32,7 @@ final class OrderStore {
         this.hasKinds = hasKinds;
     }
 
-    /** Opens the orders in a database. Creates missing tables, and adapts those of the first release. */
+    /** Opens the orders in a database. Creates missing tables, and adapts those of release 1. */
     static OrderStore in(DataSource database) {
         Tables.ensure(database, OrderStore.class, "orders", "order_lines");
         return new OrderStore(Jdbi.create(database), CancelKindColumn.ensure(database));
@@ -45,7 +45,7 @@ final class OrderStore {
                 .findOne());
     }
 
-    /** The orders with the highest ids, the oldest first. */
+    /** The orders with the highest IDs, the oldest first. */
     List<OrderRow> latest(int count) {
         return jdbi.withHandle(handle -> handle.createQuery("SELECT * FROM (SELECT * FROM orders ORDER BY order_id DESC"
                         + " LIMIT ?) latest ORDER BY order_id")
@@ -54,7 +54,7 @@ final class OrderStore {
                 .list());
     }
 
-    /** The numbers of the orders in this state, sorted by order id. */
+    /** The numbers of the orders in this state, sorted by order ID. */
     List<String> inState(String state) {
         return jdbi.withHandle(
                 handle -> handle.select("SELECT order_no FROM orders WHERE state = ? ORDER BY order_id", state)

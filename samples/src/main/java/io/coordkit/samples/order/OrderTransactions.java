@@ -15,10 +15,10 @@ import java.util.List;
 
 /** What the order service needs from Coordkit, with any kind of transaction. Thread-safe. */
 interface OrderTransactions {
-    /** Has the locks and the ids, and with TCC also the transactions. */
+    /** Has the locks and the IDs, and with TCC also the transactions. */
     Coordkit kit();
 
-    /** The ids of new orders. */
+    /** The IDs of new orders. */
     IdGenerator ids();
 
     /**

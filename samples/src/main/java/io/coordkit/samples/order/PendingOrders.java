@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
  * Resumes the orders that a crash left PENDING, once at the start of the service. Either their transactions never
  * began, or they were aborted before the order service did its own part.
  *
- * <p>A lock keeps several processes from resuming the same orders. It only saves work: the transaction id already
+ * <p>A lock keeps several processes from resuming the same orders. It only saves work: the transaction ID already
  * ensures that each order is placed once.
  */
 final class PendingOrders implements AutoCloseable {

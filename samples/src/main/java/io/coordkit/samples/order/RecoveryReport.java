@@ -23,7 +23,7 @@ final class RecoveryReport {
         }
     }
 
-    /** @param reservedHere the ids of transactions for which this service has open reservations */
+    /** @param reservedHere the IDs of transactions for which this service has open reservations */
     private static void write(TxnLog txnLog, Stream<String> reservedHere) {
         Set<String> decided = txnLog.unfinished(Integer.MAX_VALUE).stream()
                 .map(TxnStatus::gid)

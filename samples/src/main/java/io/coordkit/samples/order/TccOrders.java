@@ -29,7 +29,7 @@ record TccOrders(Coordkit kit) implements OrderTransactions, AutoCloseable {
     /**
      * Opens Coordkit on the service's database. The transactions that a crash has left unfinished continue now.
      *
-     * @param settings the store of the locks, and this process's name and worker number
+     * @param settings the store of the locks, and this process's name and worker ID
      * @param inventory calls the inventory service; see {@link GrpcParticipants#endpoint}
      */
     static TccOrders open(
@@ -50,7 +50,7 @@ record TccOrders(Coordkit kit) implements OrderTransactions, AutoCloseable {
                 .open());
     }
 
-    /** Try, confirm and cancel of the order's row. Each takes effect once, however often it is called. */
+    /** Try, confirm and cancel of the order's row. Each is idempotent. */
     private static TccSteps<String, Void> steps(OrderStore orders, CoordkitSetup setup) {
         return TccSteps.of(
                 (step, orderNo) -> {
@@ -66,7 +66,7 @@ record TccOrders(Coordkit kit) implements OrderTransactions, AutoCloseable {
                 });
     }
 
-    /** Each new order gets a Snowflake id, which needs no call to a database. */
+    /** Each new order gets a Snowflake ID, which needs no call to a database. */
     @Override
     public IdGenerator ids() {
         return kit.ids("order");

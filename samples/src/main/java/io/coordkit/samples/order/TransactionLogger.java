@@ -5,7 +5,7 @@ import io.coordkit.observe.CoordObserver;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Logs one line with the transaction id for each step of a transaction. Thread-safe. */
+/** Logs one line with the transaction ID for each step of a transaction. Thread-safe. */
 final class TransactionLogger implements CoordObserver {
     private static final Logger log = LoggerFactory.getLogger(TransactionLogger.class);
 

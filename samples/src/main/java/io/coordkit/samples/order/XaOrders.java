@@ -35,7 +35,7 @@ import javax.sql.DataSource;
  * Places orders with two-phase or three-phase commit. The transaction changes the order's row in this service's database,
  * and the stock in the inventory service's database. Thread-safe.
  *
- * @param kit has the locks and the ids
+ * @param kit has the locks and the IDs
  */
 record XaOrders(Coordkit kit, TwoPhase service, TxKind kind) implements OrderTransactions {
     private static final String LOG_NAME = "orders";
@@ -52,7 +52,7 @@ record XaOrders(Coordkit kit, TwoPhase service, TxKind kind) implements OrderTra
     private static final Duration PHASE_TWO_WAIT = Duration.ofSeconds(5);
 
     /**
-     * @param settings the store of the locks, and this process's worker number
+     * @param settings the store of the locks, and this process's worker ID
      * @param coordinator has all but the log and this service's own branch
      */
     static XaOrders open(

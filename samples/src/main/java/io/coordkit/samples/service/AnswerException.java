@@ -13,7 +13,7 @@ public class AnswerException extends CoordException {
     private final Status.Code code;
 
     /**
-     * The service refuses the call, and nothing has changed. The {@link #kind} is {@link Kind#REFUSED}.
+     * The service rejects the call, and nothing has changed. The {@link #kind} is {@link Kind#REFUSED}.
      *
      * @param code the gRPC status code for the caller
      * @param message what is wrong and what to do

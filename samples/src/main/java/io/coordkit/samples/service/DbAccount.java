@@ -60,7 +60,7 @@ public final class DbAccount {
         }
     }
 
-    /** Refuses account options for H2, which needs no account. */
+    /** Rejects account options for H2, which needs no account. */
     public void refuseOnH2() {
         refuse(DbKind.H2, "--db-user", user);
         refuse(DbKind.H2, "--db-password-file", passwordFile);

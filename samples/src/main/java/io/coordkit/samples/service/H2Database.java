@@ -55,7 +55,7 @@ public record H2Database(Path file) implements Database {
     }
 
     /**
-     * The URL sets a higher time limit for compacting the file. Each commit writes a block of the file that is mostly
+     * The URL sets a higher timeout for compacting the file. Each commit writes a block of the file that is mostly
      * empty. H2 removes the empty space when it closes the database, for at most 200 ms by default. This is far too
      * short for such a file.
      *

@@ -7,11 +7,11 @@ import org.jdbi.v3.core.Jdbi;
 import org.jdbi.v3.core.statement.PreparedBatch;
 
 /**
- * Records every issued id in a separate commit, before the id is used. The ledger finds ids that were issued twice.
+ * Records every issued ID in a separate commit, before the ID is used. The ledger finds IDs that were issued twice.
  * Thread-safe.
  *
- * <p>The table has no unique key, so a repeated id appears as two rows. With a key, the second insert would fail. A
- * retry with the next id would then hide the defect.
+ * <p>The table has no unique key, so a duplicate ID appears as two rows. With a key, the second insert would fail. A
+ * retry with the next ID would then hide the defect.
  */
 public final class IdJournal {
     private final Jdbi jdbi;
@@ -26,7 +26,7 @@ public final class IdJournal {
         return new IdJournal(Jdbi.create(database));
     }
 
-    /** Records ids. Returns after the commit. */
+    /** Records IDs. Returns after the commit. */
     public void record(String tag, long... ids) {
         jdbi.useTransaction(handle -> {
             PreparedBatch batch =
@@ -41,8 +41,8 @@ public final class IdJournal {
     /**
      * Reads the journal of one tag, for the ledger.
      *
-     * @param table the table that uses the ids
-     * @param column the column with the ids
+     * @param table the table that uses the IDs
+     * @param column the column with the IDs
      */
     public static IdAudit audit(Handle handle, String tag, String table, String column) {
         return IdAudit.newBuilder()

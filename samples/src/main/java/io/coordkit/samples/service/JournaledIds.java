@@ -9,8 +9,8 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /**
- * Ids that are in the journal before they are used, see {@link IdJournal}. While many ids are needed, up to 100 are
- * recorded in one commit. Those that are not used within a second are dropped, because ids can contain their time.
+ * IDs that are in the journal before they are used, see {@link IdJournal}. While many IDs are needed, up to 100 are
+ * recorded in one commit. Those that are not used within a second are dropped, because IDs can contain their time.
  * Thread-safe.
  */
 public final class JournaledIds {
@@ -21,14 +21,14 @@ public final class JournaledIds {
     private final IdJournal journal;
     private final LongSupplier nanos;
     private final ReentrantLock lock = new ReentrantLock();
-    /** The recorded ids, from the position {@link #used} on. All fields below are guarded by the lock. */
+    /** The recorded IDs, from the position {@link #used} on. All fields below are guarded by the lock. */
     private long[] recorded = {};
 
     private int used;
     private long recordedAt;
 
     /**
-     * @param generator is not called before the first id is needed
+     * @param generator is not called before the first ID is needed
      * @param nanos a monotonic clock
      */
     JournaledIds(Supplier<IdGenerator> generator, IdJournal journal, LongSupplier nanos) {
@@ -42,7 +42,7 @@ public final class JournaledIds {
         return new JournaledIds(generator, IdJournal.in(database), System::nanoTime);
     }
 
-    /** Returns the next ids. */
+    /** Returns the next IDs. */
     public long[] next(int count) {
         lock.lock();
         try {

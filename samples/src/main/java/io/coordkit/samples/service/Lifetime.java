@@ -31,7 +31,7 @@ public final class Lifetime implements AutoCloseable {
      *
      * @param untilInputEnds whether to end when standard input ends, which means that the parent process has ended
      * @param registration registers the service with its port. Its result is closed before the server, so clients use
-     *     other servers before this one refuses calls
+     *     other servers before this one rejects calls
      */
     public void serve(GrpcServer server, boolean untilInputEnds, IntFunction<AutoCloseable> registration)
             throws InterruptedException {

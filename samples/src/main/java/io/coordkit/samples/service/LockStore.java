@@ -39,7 +39,7 @@ public enum LockStore {
     }
 
     /**
-     * Refuses an address that belongs to another kind of store.
+     * Rejects an address that belongs to another kind of store.
      *
      * @param flag the option with the address, for the message
      * @throws StartupException if the URI scheme does not match this store

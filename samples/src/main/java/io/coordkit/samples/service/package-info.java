@@ -1,4 +1,4 @@
-/** The parts that both services and the checkout share: command line, database, gRPC server and id journal. */
+/** The parts that both services and the checkout share: command line, database, gRPC server and ID journal. */
 @NullMarked
 package io.coordkit.samples.service;
 

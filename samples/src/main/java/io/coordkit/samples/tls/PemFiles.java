@@ -16,7 +16,7 @@ import java.security.spec.InvalidKeySpecException;
 import java.time.Instant;
 import java.util.stream.Stream;
 
-/** Reads certificates and keys, and refuses those with which every connection would fail. */
+/** Reads certificates and keys, and rejects those with which every connection would fail. */
 final class PemFiles {
     private PemFiles() {}
 

@@ -101,7 +101,7 @@ class OrphanTest {
         }
     }
 
-    /** Starts a program that got the process id of one of our processes, after ours was killed. */
+    /** Starts a program that got the process ID of one of our processes, after ours was killed. */
     private Process stranger(String name) throws Exception {
         Process stranger = new ProcessBuilder("sleep", "300").start();
         pidFile(name).write(stranger.pid(), 1);

@@ -57,7 +57,7 @@ class PageTest {
             browser.await("#inventory-fault:enabled", "Start the inventory");
             browser.await("[data-service=inventory]", "does not answer");
             browser.click("#buy");
-            // After a few failed calls, the order service refuses orders at once. So only the first ones wait.
+            // After a few failed calls, the order service rejects orders at once. So only the first ones wait.
             browser.await("#orders .verdict", "In progress");
             picture(browser, "page-desktop.png", DESKTOP_WIDTH, DESKTOP_HEIGHT);
 

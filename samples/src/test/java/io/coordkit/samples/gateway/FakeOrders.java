@@ -15,19 +15,19 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An order service that confirms each order, unless the order number is the name of a gRPC status. A call to any
- * service fails if its request id is such a name.
+ * service fails if its request ID is such a name.
  */
 final class FakeOrders extends OrderServiceGrpc.OrderServiceImplBase implements ServerInterceptor {
     private static final Metadata.Key<String> REQUEST_ID =
             Metadata.Key.of("x-request-id", Metadata.ASCII_STRING_MARSHALLER);
 
-    /** The request id of calls that get no answer until {@link #endWaiting}. */
+    /** The request ID of calls that get no answer until {@link #endWaiting}. */
     static final String WAIT = "wait";
 
     private final CompletableFuture<Void> end = new CompletableFuture<>();
     private volatile @Nullable String lastRequestId;
 
-    /** The request id that came with the latest call. */
+    /** The request ID that came with the latest call. */
     @Nullable
     String lastRequestId() {
         return lastRequestId;

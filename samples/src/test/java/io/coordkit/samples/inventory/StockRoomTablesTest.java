@@ -119,7 +119,7 @@ class StockRoomTablesTest {
         }
     }
 
-    /** The database of a first release may belong to such an account. */
+    /** The database of release 1 may belong to such an account. */
     @Test
     void accountThatMayNotCreateTables_canStillSell() {
         String url = "jdbc:h2:mem:no-rights;DB_CLOSE_DELAY=-1";

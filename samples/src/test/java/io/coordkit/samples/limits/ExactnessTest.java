@@ -73,7 +73,7 @@ class ExactnessTest {
             clock.advance(pause * step);
             for (int i = 0; i < 2 * STEPS; i++) {
                 while (call(limiter, caller, passed)) {
-                    // Until the limiter refuses a call.
+                    // Until the limiter rejects a call.
                 }
                 clock.advance(step);
             }

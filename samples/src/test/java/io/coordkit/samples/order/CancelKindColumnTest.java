@@ -24,7 +24,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Databases of the first release, whose table of orders has no column for the kind of a cancellation. */
+/** Databases of release 1, whose table of orders has no column for the kind of a cancellation. */
 @Tag("extended")
 class CancelKindColumnTest {
     @TempDir
@@ -67,7 +67,7 @@ class CancelKindColumnTest {
         }
     }
 
-    /** The statement by which the first release stores an order. */
+    /** The statement by which release 1 stores an order. */
     private static String insert(String orderNo, int id, String state) {
         return "INSERT INTO orders (order_no, order_id, gid, customer, state, reason, amount_cents)" + " VALUES ('"
                 + orderNo + "', " + id + ", 'order:" + orderNo + "', 'ann', '" + state + "', '', 100)";

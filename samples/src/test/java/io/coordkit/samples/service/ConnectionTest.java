@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.slf4j.MDC;
 
-/** A server and clients with TLS, tokens and request ids, in this process. */
+/** A server and clients with TLS, tokens and request IDs, in this process. */
 class ConnectionTest {
     private static final String TOKEN = "the-right-token-1";
     private static final Duration EVERY = Duration.ofMillis(100);

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** URLs with a password are refused, and the message does not show the password. */
+/** URLs with a password are rejected, and the message does not show the password. */
 class ServerUrlTest {
     private static final String FLAG = "--order-db";
 

@@ -33,7 +33,7 @@ public final class CoordConsole implements AutoCloseable {
     }
 
     /**
-     * Starts a read-only console. Close it before the kit.
+     * Starts a read-only console. Close it before the Coordkit instance.
      *
      * @param port with 0, the operating system chooses a free port
      * @throws IOException if the port is in use
@@ -61,7 +61,7 @@ public final class CoordConsole implements AutoCloseable {
 
     /**
      * Lets operators see business data: requests, inputs, results and the content of messages. They need it to do a
-     * failed step by hand. That data may be personal, so it is hidden until this call. It appears only on the detail
+     * failed step manually. That data may be personal, so it is hidden until this call. It appears only on the detail
      * page of the item to which it belongs, and is never logged.
      *
      * @return this console
@@ -79,7 +79,7 @@ public final class CoordConsole implements AutoCloseable {
         return server.uri();
     }
 
-    /** Stops the server, and leaves the kit open. Actions that have begun are finished. Idempotent. */
+    /** Stops the server, and leaves the Coordkit instance open. Actions that have begun are finished. Idempotent. */
     @Override
     public void close() {
         server.close();

@@ -10,7 +10,7 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 
-/** Carries out one action on many rows. A refused row does not stop the others. Methods return the worst exit code. */
+/** Carries out one action on many rows. A rejected row does not stop the others. Methods return the worst exit code. */
 record BulkAction(CommandContext call, Section section, String action, String reason) {
     static final String NO_REASON = "no reason given";
 

@@ -16,7 +16,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
-/** Groups the commands for ids. */
+/** Groups the commands for IDs. */
 @Command(
         name = "id",
         description = "Decode IDs, and show worker IDs and how many IDs are left.",

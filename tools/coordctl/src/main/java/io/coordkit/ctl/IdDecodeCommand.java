@@ -15,7 +15,7 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** Prints the parts of an id. */
+/** Prints the parts of an ID. */
 @Command(
         name = "decode",
         description = "Print the timestamp, worker ID and sequence number of a Snowflake ID. Needs no store.")

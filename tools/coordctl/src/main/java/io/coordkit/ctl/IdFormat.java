@@ -4,7 +4,7 @@ import io.coordkit.id.IdText;
 import io.coordkit.internal.logging.LogText;
 import java.util.Locale;
 
-/** The ways in which an id can be written. A check digit is recognised by the length. */
+/** The ways in which an ID can be written. A check digit is recognised by the length. */
 enum IdFormat {
     DECIMAL,
     BASE62,
@@ -13,7 +13,7 @@ enum IdFormat {
     private static final int BASE62_DIGITS = 11;
     private static final int CROCKFORD_DIGITS = 13;
 
-    /** Finds the format of an id without its prefix. A number has no leading zero. */
+    /** Finds the format of an ID without its prefix. A number has no leading zero. */
     static IdFormat of(String text) {
         if (text.matches("-?[1-9][0-9]*|0")) {
             return DECIMAL;
@@ -21,7 +21,7 @@ enum IdFormat {
         return text.contains("-") || text.length() >= CROCKFORD_DIGITS ? CROCKFORD32 : BASE62;
     }
 
-    /** Returns the id, or throws an {@link IllegalArgumentException}. */
+    /** Returns the ID, or throws an {@link IllegalArgumentException}. */
     long decode(String text) {
         return switch (this) {
             case DECIMAL -> number(text);

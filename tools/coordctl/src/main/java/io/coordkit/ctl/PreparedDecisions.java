@@ -117,7 +117,7 @@ record PreparedDecisions(LogAccess log, String gid, String signature) {
         return plan;
     }
 
-    /** Refuses if a participant has prepared one of the branches for the application's log of TCC. */
+    /** Fails if a participant has prepared one of the branches for the application's log of TCC. */
     void refuseIfOf(LogAccess tcc, List<Prepared> branches) throws Refusal {
         String identity = tcc.identity();
         if (!identity.equals(log.identity())

@@ -155,7 +155,7 @@ abstract class BranchCases {
                         .anyMatch(status -> status.note().contains(words)));
     }
 
-    /** Stores in H2 what four dead processes leave behind. The next repeat then stops the branch. */
+    /** Stores in H2 what four dead processes leave behind. The next retry then stops the branch. */
     void afterDeaths(Coordkit kit, String table) throws SQLException {
         String notes = "runner a\nrunner b\nrunner c\nrunner d";
         refusedAfter(kit, "UPDATE " + table + " SET notes = STRINGTOUTF8('" + notes + "')", "have died");

@@ -23,7 +23,7 @@ import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.Config;
 
-/** doctor refuses the settings that the application's start refuses, and writes nothing. */
+/** doctor rejects the settings that the application's start rejects, and writes nothing. */
 @Tag("extended")
 class DoctorStartTest {
     private static Map<String, String> settings(String pairs, String database) {

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("extended")
 class LockRunTest {
-    /** Ignores SIGTERM, and has a child and an orphan that do the same. It writes the ids of all three. */
+    /** Ignores SIGTERM, and has a child and an orphan that do the same. It writes the IDs of all three. */
     private static final String STUBBORN = "trap '' TERM; orphan=$(sleep 600 >/dev/null & echo $!); sleep 600 &"
             + " echo $$ $! $orphan >ids.new; mv ids.new ids; wait";
 

@@ -152,7 +152,7 @@ class MessageAdviceTest {
         sender.deliverTo("mail", destination);
     }
 
-    /** The new sender has a long time limit. */
+    /** The new sender has a long timeout. */
     private void restartSender(Destination destination) {
         WorkGate.close(WorkGate.of(List.of(sender)), Duration.ZERO);
         sender.close();

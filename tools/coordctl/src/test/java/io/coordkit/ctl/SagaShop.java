@@ -108,7 +108,7 @@ final class SagaShop implements AutoCloseable {
                 .inTransaction(connection -> kit.outbox().send(connection, destination, key, content.getBytes(UTF_8)));
     }
 
-    /** Sends a message, and returns its id when it has failed once. */
+    /** Sends a message, and returns its ID when it has failed once. */
     String blocked(String key, String content) throws SQLException {
         down.add(content);
         String id = send("mail", key, content);

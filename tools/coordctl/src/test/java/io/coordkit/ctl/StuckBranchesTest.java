@@ -34,7 +34,10 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** An operator sees each stuck outside branch of {@code docs/production/runbook.md}, and follows the advice of coordctl. */
+/**
+ * An operator sees each stuck external branch of {@code docs/production/runbook.md}, and follows the advice of
+ * coordctl.
+ */
 @Tag("slow")
 @Tag("extended")
 class StuckBranchesTest extends BranchCases {
@@ -64,7 +67,7 @@ class StuckBranchesTest extends BranchCases {
         return stuck(outside(database(Store.H2)), failing);
     }
 
-    /** Ends the outage, and delays a repeat of another process on its way. The returned action lets it arrive. */
+    /** Ends the outage, and delays a retry of another process on its way. The returned action lets it arrive. */
     private Runnable delayedRepeat() {
         AtomicBoolean isDelayed = new AtomicBoolean();
         CompletableFuture<Boolean> arrival = new CompletableFuture<>();

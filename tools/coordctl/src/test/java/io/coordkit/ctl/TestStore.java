@@ -23,7 +23,7 @@ import org.apache.curator.retry.RetryOneTime;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * An empty place for locks and ids on a real server.
+ * An empty place for locks and IDs on a real server.
  *
  * @param prefix the key prefix of this place
  * @param reader returns the URI for an account that may only read, if the store has accounts

@@ -11,7 +11,7 @@ import org.jdbi.v3.core.transaction.LocalTransactionHandler;
 import org.jdbi.v3.core.transaction.TransactionHandler;
 
 /**
- * Jdbi on the connection of a branch. Its handles refuse {@code afterCommit} and {@code afterRollback}, because another
+ * Jdbi on the connection of a branch. Its handles reject {@code afterCommit} and {@code afterRollback}, because another
  * process may end the branch, and the action would then never run.
  */
 final class BranchHandles extends DelegatingTransactionHandler {

@@ -19,7 +19,7 @@ import java.util.concurrent.ConcurrentMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Answers the calls that ask a participant's branches for their votes. If a call is repeated while the branch still
+ * Answers the calls that ask a participant's branches for their votes. If a call is retried while the branch still
  * works, both calls get the same answer. Thread-safe.
  */
 final class BranchVotes {
@@ -35,7 +35,7 @@ final class BranchVotes {
     /** The latest branches that were rolled back. A late prepare of one of these is refused. */
     private final Set<Cancelled> cancelled = LatestSet.of(CANCELS_REMEMBERED);
 
-    /** @param deadline distinguishes transactions that had the same global id, one after the other */
+    /** @param deadline distinguishes transactions that had the same global ID, one after the other */
     private record Cancelled(BranchName name, String participant, Instant deadline) {
         static Cancelled of(BranchCall call) {
             return new Cancelled(BranchName.of(call), call.participant(), call.deadline());

@@ -23,7 +23,7 @@ final class DatabaseOpener {
      * throws the first failure.
      *
      * @param schemas the settings for the schemas of Coordkit's tables, by the name of the database
-     * @param logIdentity the random id of the coordinator's transaction log
+     * @param logIdentity the random ID of the coordinator's transaction log
      * @param opened gets each database that could be opened, by name; the caller closes them, also after a failure
      */
     static void openAll(

@@ -39,7 +39,7 @@ final class EarlierRuns implements AutoCloseable {
      */
     private final Set<String> timedOut = LatestSet.of(TIMEOUTS_REMEMBERED);
 
-    /** @param outcomes returns the outcome for a global id, and may block */
+    /** @param outcomes returns the outcome for a global ID, and may block */
     EarlierRuns(Function<String, Optional<TxnStatus>> outcomes) {
         this.outcomes = outcomes;
     }

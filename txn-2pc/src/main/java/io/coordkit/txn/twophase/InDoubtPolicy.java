@@ -15,7 +15,7 @@ interface InDoubtPolicy {
     /** The transaction logs that can be asked for outcomes, by name. */
     Map<String, InquiryEndpoint> logs();
 
-    /** The endpoint for inquiries with this origin; empty if their log cannot be asked. */
+    /** The endpoint for outcome queries with this origin; empty if their log cannot be asked. */
     default Optional<InquiryEndpoint> endpoint(TxnOrigin origin) {
         return NamedLogs.find(logs(), origin);
     }
@@ -23,10 +23,10 @@ interface InDoubtPolicy {
     /** The name of the transaction log that decides about a branch. */
     String log(BranchXid xid);
 
-    /** The id of the branch in the transaction log that decides about it. */
+    /** The ID of the branch in the transaction log that decides about it. */
     String branchId(BranchXid xid);
 
-    /** The participant's name in that log; empty if it is unknown, or if the id alone identifies the branch. */
+    /** The participant's name in that log; empty if it is unknown, or if the ID alone identifies the branch. */
     String sentName(BranchXid xid);
 
     /** Whether to ask the transaction log about a branch that two scans in a row have found. */

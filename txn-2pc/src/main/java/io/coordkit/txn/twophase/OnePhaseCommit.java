@@ -227,7 +227,7 @@ final class OnePhaseCommit {
         try {
             branch.finishBody();
             return of(database).find(branch.session(), gid).isPresent();
-        } catch (XAException e) { // the branch cannot be committed, and may refuse queries
+        } catch (XAException e) { // the branch cannot be committed, and may reject queries
             return stored(database, gid).isPresent();
         } catch (SQLException e) {
             throw unanswered(database, gid, e);

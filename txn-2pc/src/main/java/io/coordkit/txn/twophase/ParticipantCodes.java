@@ -16,8 +16,8 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Short codes for the names under which coordinators call the participants of one database. After a crash, the XA id is
- * all that is known of a prepared branch: PostgreSQL hides its rows. The id has no room for a name, so it has the
+ * Short codes for the names under which coordinators call the participants of one database. After a crash, the XA ID is
+ * all that is known of a prepared branch: PostgreSQL hides its rows. The ID has no room for a name, so it has the
  * name's code. Each code is stored with its name once, before its first use. Thread-safe.
  */
 final class ParticipantCodes {

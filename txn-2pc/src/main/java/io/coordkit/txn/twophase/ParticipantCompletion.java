@@ -17,7 +17,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Handles the calls that a participant gets after its branches have voted: pre-commit, commit and rollback. Repeated
+ * Handles the calls that a participant gets after its branches have voted: pre-commit, commit and rollback. Duplicate
  * calls get the same answer. If a branch has already done the opposite of the decision, the call is refused as a
  * heuristic outcome. A branch of another log or participant with the same gid and number is never ended. Thread-safe.
  */

@@ -25,7 +25,7 @@ record ParticipantInDoubt(
         implements InDoubtPolicy {
 
     /**
-     * The full name of the transaction log that decides. The branch's id may contain only a short form of that name.
+     * The full name of the transaction log that decides. The branch's ID may contain only a short form of that name.
      */
     @Override
     public String log(BranchXid xid) {

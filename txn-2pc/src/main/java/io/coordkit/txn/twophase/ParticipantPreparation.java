@@ -78,7 +78,7 @@ final class ParticipantPreparation<P> {
      *
      * @param holds the locks around the work; null if there are none
      * @throws TxnException if the work failed, or it is unknown whether the branch is prepared; the call can be
-     *     repeated
+     *     retried
      */
     BranchReply vote(BranchCall call, @Nullable MultiHold holds) {
         return call.operation() == Operation.TRY ? prepare(call, holds) : canCommit(call, holds);
@@ -159,7 +159,7 @@ final class ParticipantPreparation<P> {
             end.cancel();
         }
         BranchReply reply = database.prepare(branch.xid());
-        if (ConflictRefusals.isConflict(reply)) { // the coordinator repeats the call, so the work runs again
+        if (ConflictRefusals.isConflict(reply)) { // the coordinator retries the call, so the work runs again
             throw new ParticipantBusyException(call + " failed: " + ConflictRefusals.reason(database.name()), null);
         }
         if (readOnly && reply instanceof BranchReply.Done) {
@@ -234,7 +234,7 @@ final class ParticipantPreparation<P> {
     /**
      * The answer to a prepare whose gid and number are already prepared or committed.
      *
-     * @param earlier the id of that branch, if it is known
+     * @param earlier the ID of that branch, if it is known
      */
     private BranchReply repeated(BranchCall call, Optional<BranchXid> earlier) {
         database.awaitReplicated();

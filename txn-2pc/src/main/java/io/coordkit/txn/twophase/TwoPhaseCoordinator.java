@@ -52,7 +52,7 @@ import org.slf4j.LoggerFactory;
  * {@link Builder#lease} plus twice {@link Builder#scanEvery}. Branches of other applications are never changed.
  *
  * <p><b>Not promised:</b> readers may see one database change before another. While a database is down, its branches
- * cannot be committed or rolled back. If somebody rolls back a prepared branch by hand, the coordinator cannot commit
+ * cannot be committed or rolled back. If somebody rolls back a prepared branch manually, the coordinator cannot commit
  * it any more.
  *
  * <p>A branch counts as ended only if its database confirms the commit or rollback, or does not list the branch as
@@ -204,7 +204,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
         private boolean keepLocks = TwoPhaseSetting.KEEP_LOCKS.byDefault();
 
         private Builder() {
-            // Short, because the name is part of the XA ids.
+            // Short, because the name is part of the XA IDs.
             name("c" + Long.toString(UUID.randomUUID().getMostSignificantBits() >>> 34, Character.MAX_RADIX));
         }
 
@@ -265,7 +265,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
          * <p>Use this setting on all coordinators on the log or on none, and give them the same databases. To find an
          * outcome, a coordinator asks all databases before the log. This fails while one of them does not answer.
          *
-         * <p>If a transaction runs again with the same global id (gid), it must use the same database again. Otherwise,
+         * <p>If a transaction runs again with the same global ID (gid), it must use the same database again. Otherwise,
          * the second run does not find the first outcome, and can commit as well.
          *
          * <p>After an unknown outcome, the coordinator calls {@link TwoPhaseCoordinator#resolve} itself, once the database

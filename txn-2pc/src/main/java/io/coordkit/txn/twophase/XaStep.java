@@ -35,7 +35,7 @@ public final class XaStep {
         this.holds = holds;
     }
 
-    /** The coordinator's call, with the global id of the transaction and the id of the branch. */
+    /** The coordinator's call, with the global ID of the transaction and the ID of the branch. */
     public BranchCall call() {
         return call;
     }

@@ -234,7 +234,7 @@ public final class XaTransaction implements TwoPhaseTransaction {
         branches.requireNoJoinedFailure();
     }
 
-    /** Refuses new branches, also if the body has kept a reference to this transaction. Thread-safe. */
+    /** Rejects new branches, also if the body has kept a reference to this transaction. Thread-safe. */
     void close() {
         synchronized (begun) {
             returned = true;
@@ -268,7 +268,7 @@ public final class XaTransaction implements TwoPhaseTransaction {
     }
 
     /**
-     * Whether one of the transaction's databases has stored an outcome of an earlier run with the same global id (gid).
+     * Whether one of the transaction's databases has stored an outcome of an earlier run with the same global ID (gid).
      */
     boolean hasOnePhaseOutcome(OnePhaseCommit onePhase) {
         return begun.entrySet().stream()

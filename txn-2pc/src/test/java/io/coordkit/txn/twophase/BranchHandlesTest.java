@@ -12,7 +12,7 @@ import org.jdbi.v3.core.Handle;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** An action that would never run is refused, and Jdbi's other methods for transactions work. */
+/** An action that would never run is rejected, and Jdbi's other methods for transactions work. */
 class BranchHandlesTest {
     private final TestShop shop = new TestShop(TestShop.Kind.H2);
 

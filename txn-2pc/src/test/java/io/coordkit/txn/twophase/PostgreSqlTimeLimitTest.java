@@ -8,7 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A time limit of the server ends a transaction. Before PostgreSQL 17, there is only the limit for idle ones. */
+/** A timeout of the server ends a transaction. Before PostgreSQL 17, there is only the limit for idle ones. */
 @Tag("conformance")
 class PostgreSqlTimeLimitTest {
     @ParameterizedTest

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** A transaction runs again with the same global id. */
+/** A transaction runs again with the same global ID. */
 class RepeatedGidTest {
     private final TestShop shop = new TestShop(TestShop.Kind.H2);
 

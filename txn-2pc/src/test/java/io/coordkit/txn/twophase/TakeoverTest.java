@@ -88,7 +88,7 @@ class TakeoverTest {
                 slowest.toMillis(), BOUND.toMillis());
     }
 
-    /** Runs a round. Repeats it if the coordinator had lost its lease before it died, because the machine was slow. */
+    /** Runs a round. Retries it if the coordinator had lost its lease before it died, because the machine was slow. */
     private Duration round(TwoPhase standby, String name, boolean decided) throws Exception {
         for (int attempt = 1; attempt <= ATTEMPTS; attempt++) {
             String gid = name + attempt + "-";

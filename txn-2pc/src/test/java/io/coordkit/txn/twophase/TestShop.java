@@ -171,7 +171,7 @@ final class TestShop implements AutoCloseable {
         return "done";
     }
 
-    /** Returns the id that marks the branches of a log's coordinators in the connection's database. */
+    /** Returns the ID that marks the branches of a log's coordinators in the connection's database. */
     static String owner(Connection connection, String logIdentity) throws SQLException {
         Statements sql = Statements.on(connection);
         QualifiedTable table = TableCatalog.of(sql, Optional.empty()).ensure(sql, ResourceName.TABLE, XaDatabase.class);

@@ -220,7 +220,7 @@ abstract class TwoPhaseContract extends LockingRules {
                 try {
                     insert(tx, "orders", "after it");
                 } catch (SQLException saysSo) {
-                    // All databases except H2 refuse it.
+                    // All databases except H2 reject it.
                 }
                 insert(tx, "stock", "elsewhere");
                 return "half";

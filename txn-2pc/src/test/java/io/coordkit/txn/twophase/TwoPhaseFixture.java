@@ -77,13 +77,13 @@ abstract class TwoPhaseFixture {
         return true;
     }
 
-    /** Whether the database refuses writes of a read-only transaction. */
+    /** Whether the database rejects writes of a read-only transaction. */
     abstract boolean refusesWrites();
 
     /** A statement that takes seconds; longer than all timeouts if the server can end it. */
     abstract String sleep(XADataSource database) throws SQLException;
 
-    /** The end of a query that locks rows in a read-only transaction; empty if the database refuses that. */
+    /** The end of a query that locks rows in a read-only transaction; empty if the database rejects that. */
     String readersLock() {
         return refusesWrites() ? " LOCK IN SHARE MODE" : " FOR UPDATE";
     }

@@ -87,7 +87,7 @@ abstract class TwoPhaseRecoveryRules extends TwoPhaseConnectionRules {
         assertThat(living.outcome(gid)).isEmpty();
     }
 
-    /** Their names differ only in the last letter, and are too long for XA ids. */
+    /** Their names differ only in the last letter, and are too long for XA IDs. */
     @Test
     void X55_coordinatorsWithLongNames_workSideBySide_andLeaveEachOthersBranchesAlone() throws Exception {
         BranchEndpoint slow = call -> CompletableFuture.supplyAsync(
@@ -115,7 +115,7 @@ abstract class TwoPhaseRecoveryRules extends TwoPhaseConnectionRules {
         await("both are committed", () -> items(orders).size() == 2);
     }
 
-    /** An XA id that belongs to another application, for example. */
+    /** An XA ID that belongs to another application, for example. */
     private record Foreign(int getFormatId, String gid) implements Xid {
         @Override
         public byte[] getGlobalTransactionId() {

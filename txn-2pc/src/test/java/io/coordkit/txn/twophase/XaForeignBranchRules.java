@@ -97,7 +97,7 @@ abstract class XaForeignBranchRules extends XaInquiryRules {
         own.close();
     }
 
-    /** Ends the participant's prepared branch, as by hand. */
+    /** Ends the participant's prepared branch, as an operator would. */
     private void endByHand(boolean commit) {
         OpenDatabase hand = OpenDatabase.open(database, "participant");
         try {

@@ -43,7 +43,7 @@ abstract class XaInquiryRules extends XaParticipantFixture {
         assertThat(prepared()).isZero();
     }
 
-    /** A name that is too long for XA ids. */
+    /** A name that is too long for XA IDs. */
     @Test
     void X56_aLogWithALongName_isAskedAboutItsBranches() throws Exception {
         String home = "order-service-production-in-europe";

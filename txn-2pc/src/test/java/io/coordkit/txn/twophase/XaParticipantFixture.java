@@ -74,7 +74,7 @@ abstract class XaParticipantFixture {
     /** A new, empty database. */
     abstract XADataSource database();
 
-    /** Whether the database refuses writes of a read-only transaction. */
+    /** Whether the database rejects writes of a read-only transaction. */
     abstract boolean refusesWrites();
 
     @BeforeEach

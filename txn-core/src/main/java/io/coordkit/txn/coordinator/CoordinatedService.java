@@ -57,7 +57,7 @@ public abstract class CoordinatedService implements TxnService {
         return singleRuns.run(gid, wait, work);
     }
 
-    /** Refuses the commit of another kind of transaction. The participants are unknown until the work has run. */
+    /** Rejects the commit of another kind of transaction. The participants are unknown until the work has run. */
     private Optional<TxnStatus> outcomeOfThisKind(String gid) {
         Optional<TxnStatus> decided = outcome(gid);
         if (decided.isPresent() && decided.get().state().isCommit()) {

@@ -126,7 +126,7 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
     }
 
     /**
-     * Sets how long to wait before a failed request is repeated. This applies to calls to participants in both phases,
+     * Sets how long to wait before a failed request is retried. This applies to calls to participants in both phases,
      * and to requests to the transaction log.
      */
     public final B retry(RetrySchedule newRetry) {
@@ -135,7 +135,7 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
     }
 
     /**
-     * Sets how long to wait for a participant's answer to one call, before the call is repeated.
+     * Sets how long to wait for a participant's answer to one call, before the call is retried.
      *
      * @param newTimeout 10 ms to 10 minutes
      */
@@ -144,7 +144,9 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
         return self();
     }
 
-    /** Refuses a log that belongs to another service. A log without an owner gets this one when the coordinator starts. */
+    /**
+     * Rejects a log that belongs to another service. A log without an owner gets this one when the coordinator starts.
+     */
     final void owner(String service) {
         newOwner = LogOwner.check(Objects.requireNonNull(log), service) ? Optional.empty() : Optional.of(service);
     }
@@ -177,8 +179,8 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
     }
 
     /**
-     * Sets whether the caller's {@linkplain io.coordkit.txn.LocalWork own writes} run on the caller's thread, which is
-     * the default. With false, they run on a thread of the coordinator, without the caller's tenant and user.
+     * Sets whether the caller's {@linkplain io.coordkit.txn.LocalWork local work} runs on the caller's thread, which is
+     * the default. With false, it runs on a thread of the coordinator, without the caller's tenant and user.
      */
     public final B ownWritesAsCaller(boolean asCaller) {
         ownWritesAsCaller = asCaller;
@@ -201,7 +203,7 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
      * transactions. They are then told to cancel. Some of these transactions may have been committed but not confirmed
      * yet, so compare the participants' data first.
      *
-     * @param mark the short random id of the lost log. This is the text after {@code #} in the names of its
+     * @param mark the short random ID of the lost log. This is the text after {@code #} in the names of its
      *     coordinators, which are in the log messages of participants
      */
     public final B replaces(String mark) {
@@ -212,7 +214,7 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
     /**
      * Sets this coordinator's name. If the name is the same at every start, the coordinator continues its unfinished
      * transactions at once after a crash. Coordinators that run at the same time must have different names. Otherwise
-     * the coordinator that was started first refuses new transactions, and the other one takes over its unfinished
+     * the coordinator that was started first rejects new transactions, and the other one takes over its unfinished
      * ones.
      *
      * @param newName 1 to 64 printable ASCII characters
@@ -261,7 +263,7 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
 
     /**
      * Sets how long a transaction stays in the log after its decision. If a transaction runs again with the same global
-     * id (gid) during that time, the caller gets the decision of the first run. Participants must recognise repeated
+     * ID (gid) during that time, the caller gets the decision of the first run. Participants must recognise duplicate
      * calls for longer than that, see their own {@code retention(...)}.
      *
      * @param newRetention 1 hour or longer, because a transaction may run again for that long
@@ -306,7 +308,7 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
     /**
      * Starts the coordinator like {@link #build()}, with additional participants.
      *
-     * @param more opens these participants. Its argument is the random id of the transaction log
+     * @param more opens these participants. Its argument is the random ID of the transaction log
      * @deprecated Applications call {@code open()} on the builder of their coordinator.
      */
     @Deprecated(since = "0.1.0")
@@ -317,7 +319,7 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
     /**
      * Internal: starts the coordinator, and takes over unfinished transactions.
      *
-     * @param more opens additional participants. Its argument is the random id of the transaction log
+     * @param more opens additional participants. Its argument is the random ID of the transaction log
      */
     protected final CoordinatorEngine startEngine(Function<String, Map<String, ? extends BranchEndpoint>> more) {
         ModuleVersions.requireOneVersion();

@@ -17,7 +17,7 @@ final class LogOwner {
 
     private LogOwner() {}
 
-    /** Refuses the log of another service, and writes nothing. Returns whether the log has an owner. */
+    /** Rejects the log of another service, and writes nothing. Returns whether the log has an owner. */
     static boolean check(TxnLog log, String service) {
         Optional<String> owner = ENTRY.read(log);
         owner.ifPresent(stored -> require(stored, service));

@@ -9,13 +9,13 @@ import java.sql.SQLTransactionRollbackException;
 import java.util.Optional;
 
 /**
- * Internal: a connection with an open transaction, for code that must not end the transaction. The connection refuses
- * {@code commit} and {@code rollback}. It also refuses statements that make the database commit the transaction first,
- * such as {@code TRUNCATE}. Refused statements never run. Calls that change nothing, such as
+ * Internal: a connection with an open transaction, for code that must not end the transaction. The connection rejects
+ * {@code commit} and {@code rollback}. It also rejects statements that make the database commit the transaction first,
+ * such as {@code TRUNCATE}. Rejected statements never run. Calls that change nothing, such as
  * {@code setAutoCommit(false)}, are allowed. {@code unwrap} returns only wrappers: of JDBC's interfaces, and of
  * PostgreSQL's {@code PGConnection} for {@code COPY}.
  *
- * <p>Statements and result sets of the connection work until {@link #takeBack}. After that, they refuse all calls, also
+ * <p>Statements and result sets of the connection work until {@link #takeBack}. After that, they reject all calls, also
  * on other threads. So code that is still running cannot write into the next transaction on the connection. As
  * thread-safe as the original connection.
  *
@@ -31,7 +31,7 @@ public final class BorrowedConnection {
         this.lent = new RestrictedConnection(session, keeper);
     }
 
-    /** Lends a connection with an open transaction to code. Messages name the transaction by its global id (gid). */
+    /** Lends a connection with an open transaction to code. Messages name the transaction by its global ID (gid). */
     public static BorrowedConnection of(Connection session, String gid) {
         return of(session, gid, inDoubt -> {});
     }
@@ -64,19 +64,19 @@ public final class BorrowedConnection {
 
     /**
      * Returns why the work failed, if it tried something that a borrowed connection never allows, such as
-     * {@code commit} or {@code TRUNCATE}. It is useless to repeat such work. Returns empty for any other failure.
+     * {@code commit} or {@code TRUNCATE}. It is useless to retry such work. Returns empty for any other failure.
      */
     public static Optional<String> forbidden(Throwable failure) {
         return RestrictedConnection.forbidden(failure);
     }
 
-    /** Refuses all further calls. Does not wait for running calls. Use this if the connection is about to be closed. */
+    /** Rejects all further calls. Does not wait for running calls. Use this if the connection is about to be closed. */
     public void revoke() {
         lent.revoke();
     }
 
     /**
-     * Refuses all further calls, waits until the database has answered the running ones, and closes open statements. An
+     * Rejects all further calls, waits until the database has answered the running ones, and closes open statements. An
      * interrupt does not end the wait.
      */
     public void takeBack() {

@@ -49,7 +49,7 @@ import java.util.function.Supplier;
  * unknown outcome, and each call tries again. An interrupted caller still gets its answer, and its thread stays
  * interrupted.
  *
- * <p><b>Not promised:</b> only one process can use the log, and others are refused. If the disk is lost, the log is
+ * <p><b>Not promised:</b> only one process can use the log, and others are rejected. If the disk is lost, the log is
  * lost. The log also keeps all its transactions in memory until their retention is over. This takes about 500 bytes for
  * each transaction, plus its payloads.
  *

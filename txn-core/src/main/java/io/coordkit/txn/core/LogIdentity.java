@@ -4,7 +4,7 @@ import io.coordkit.txn.core.internal.StoredLogId;
 import io.coordkit.txn.spi.TxnLog;
 
 /**
- * Internal: gives each transaction log a random id, which distinguishes logs that have the same name.
+ * Internal: gives each transaction log a random ID, which distinguishes logs that have the same name.
  *
  * <p>This class remains so that code written for earlier versions still works. The implementation and its documentation
  * are in {@code StoredLogId}.

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.function.DoubleSupplier;
 
 /**
- * How long to wait before a failed operation is repeated. Each wait is longer than the one before, up to a limit. A
+ * How long to wait before a failed operation is retried. Each wait is longer than the one before, up to a limit. A
  * part of each wait is random, so that clients that failed together do not return together. Source: Marc Brooker,
  * "Exponential Backoff And Jitter", AWS Architecture Blog, 2015. Immutable.
  *

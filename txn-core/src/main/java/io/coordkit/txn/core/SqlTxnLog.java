@@ -49,16 +49,16 @@ import org.slf4j.LoggerFactory;
  * MySQL, MariaDB or H2 database.
  *
  * <p><b>Promised:</b> a decision that this log has returned is stored with all branches and payloads. Every process
- * that opens the same database finds it. A transaction is decided only once, by an INSERT with its global id (gid) as
+ * that opens the same database finds it. A transaction is decided only once, by an INSERT with its global ID (gid) as
  * the primary key. Before the caller gets its answer, the decision takes one statement and one forced write to disk.
  * Under load, several decisions share that statement, except on H2. If
  * the application writes to the same database, its writes and the decision can be committed together, with a single
  * forced write.
  *
  * <p><b>Not promised:</b> the log is only as durable as its database. On MySQL and MariaDB, keep
- * {@code innodb_flush_log_at_trx_commit = 1}; other values cause a warning. PostgreSQL is refused while
- * {@code synchronous_commit} is off. H2 is refused unless {@code WRITE_DELAY=0} is set. H2 then survives a crash of its
- * process, but not of the machine. If an old backup is restored, decisions are lost that participants already know.
+ * {@code innodb_flush_log_at_trx_commit = 1}; other values cause a warning. PostgreSQL is rejected while
+ * {@code synchronous_commit} is off. H2 is rejected unless {@code WRITE_DELAY=0} is set. H2 then survives a crash of
+ * its process, but not of the machine. If an old backup is restored, decisions are lost that participants already know.
  *
  * <p>Finished transactions stay in the table until they are purged, so that another run with the same gid gets the same
  * outcome. If the database does not answer a statement within one minute, the call fails. A limit that the data source
@@ -97,10 +97,10 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
      * @param dataSource preferably a pool, because each call takes a connection and returns it. A coordinator uses up
      *     to 32 connections at the same time, half of them for applications' local work. If the data source is a
      *     wrapper around a pool, local work is limited only by the size of that pool. With fewer connections, lengthy
-     *     work can delay decisions. While a coordinator uses the log, the log keeps up to two spare connections of a
+     *     work can delay decisions. While a coordinator uses the log, the log keeps up to two reserved connections of a
      *     large pool; see {@code docs/production/pools.md}
      * @throws ConfigurationException if the database could lose acknowledged commits (H2 without {@code WRITE_DELAY=0},
-     *     or PostgreSQL with {@code synchronous_commit} off), is not supported, or refuses the tables
+     *     or PostgreSQL with {@code synchronous_commit} off), is not supported, or rejects the tables
      * @throws BackendUnreachableException if the database does not answer
      */
     public static TransactionalLog using(DataSource dataSource) {

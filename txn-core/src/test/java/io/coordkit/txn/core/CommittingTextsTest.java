@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 
 /**
  * Compares the search for committing statements with what real servers do. A text that ends the transaction must be
- * refused, or noticed afterwards. A valid text that leaves the transaction open must not be refused.
+ * rejected, or noticed afterwards. A valid text that leaves the transaction open must not be rejected.
  */
 @Tag("extended")
 class CommittingTextsTest {
@@ -91,7 +91,7 @@ class CommittingTextsTest {
 
     /**
      * @param ended whether the earlier write was committed, or rolled back although the text has succeeded
-     * @param noticed whether the borrowed connection has refused the text, or reported the end of the transaction
+     * @param noticed whether the borrowed connection has rejected the text, or reported the end of the transaction
      */
     private record Run(boolean ended, boolean failed, boolean noticed) {}
 

@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 /**
- * Transaction logs that the first release has stored. Each has two unfinished transactions, {@code committed} and
+ * Transaction logs that release 1 has stored. Each has two unfinished transactions, {@code committed} and
  * {@code aborted}. The tables have no columns for facts, and the files have format 1.
  */
 final class FirstRelease {
@@ -47,7 +47,7 @@ final class FirstRelease {
         }
     }
 
-    /** Stores a commit like the stored one. The statement names the same columns as that of the first release. */
+    /** Stores a commit like the stored one. The statement names the same columns as that of release 1. */
     static void commit(DataSource database, String gid) throws SQLException {
         String columns =
                 "format, state, epoch, coordinator, reason, decided_ms, deadline_ms, attention, note, branches";

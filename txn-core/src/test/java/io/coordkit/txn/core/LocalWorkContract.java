@@ -36,7 +36,7 @@ import org.junit.jupiter.api.Test;
 /** An application's writes are committed if and only if the decision to commit is. */
 abstract class LocalWorkContract {
     private static final Duration LONG = Duration.ofMinutes(10);
-    /** The log repeats work that loses conflicts for at least this time. */
+    /** The log retries work that loses conflicts for at least this time. */
     private static final Duration RETRY_TIME = Duration.ofSeconds(10);
 
     private static final int THREADS = 4;

@@ -45,7 +45,7 @@ class LogSurroundingsTest {
         }
     }
 
-    /** A log keeps spare connections only while a coordinator uses it. */
+    /** A log keeps reserved connections only while a coordinator uses it. */
     private static TransactionalLog inUse(DataSource pool) {
         TransactionalLog log = SqlTxnLog.using(pool);
         log.join("surroundings", Duration.ofMinutes(10));

@@ -23,7 +23,7 @@ import org.junit.jupiter.api.Test;
 abstract class PacketLimitContract extends SqlServerTxnLogContract {
     private static final Duration LONG = Duration.ofMinutes(10);
 
-    /** Connector/J writes a zero byte as two, so it can refuse a decision that seemed small enough. */
+    /** Connector/J writes a zero byte as two, so it can reject a decision that seemed small enough. */
     @Test
     void aDecisionThatOnlyTheDriverFindsTooLarge_becomesAnAbort() throws Exception {
         long packet;

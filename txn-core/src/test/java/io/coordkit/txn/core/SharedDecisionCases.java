@@ -144,7 +144,7 @@ abstract class SharedDecisionCases {
         assertThat(entries).containsOnly(log.find("a").orElseThrow());
     }
 
-    /** Own writes keep their decision uncommitted for a moment, or for a minute if their process freezes. */
+    /** Local work keeps its decision uncommitted for a moment, or for a minute if its process freezes. */
     @Test
     void uncommittedDuplicate_delaysOnlyItsOwnTransaction() throws Exception {
         log.decide(commit("model", LATER));

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
  * <p>If an instance answers that it is shutting down, later calls use a new connection too. The application's own server
  * may keep the old one open for long.
  *
- * <p>Keepalive pings are not needed for this. By default, gRPC servers refuse them if they come more often than every
+ * <p>Keepalive pings are not needed for this. By default, gRPC servers reject them if they come more often than every
  * 5 minutes.
  *
  * <p>Thread-safe.

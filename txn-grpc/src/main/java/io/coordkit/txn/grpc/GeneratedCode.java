@@ -10,7 +10,7 @@ final class GeneratedCode {
     private GeneratedCode() {}
 
     /**
-     * Loads the classes. It uses only those of the first release, because an application may have generated them
+     * Loads the classes. It uses only those of release 1, because an application may have generated them
      * itself, from the proto file of that release.
      *
      * @throws io.coordkit.ConfigurationException if a library is too old for them

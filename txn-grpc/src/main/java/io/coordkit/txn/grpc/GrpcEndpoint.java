@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  * Calls remote participants through a gRPC channel.
  *
  * <p>If a participant is just starting, a try waits for it until the call's timeout or the transaction's deadline. A
- * confirm or cancel fails at once if the participant is unreachable, because the coordinator repeats it by its own
+ * confirm or cancel fails at once if the participant is unreachable, because the coordinator retries it by its own
  * schedule.
  *
  * <p>The current thread may be serving an inbound gRPC call. At the end of that call, gRPC cancels all calls that were

@@ -10,10 +10,10 @@ import java.util.Map;
  * Lets participants ask a transaction log in another process for outcomes, by the gRPC service
  * {@code coordkit.txn.v1.Outcomes}.
  *
- * <p><b>Promised:</b> an answer always comes from the log. If the connection is cut, the inquiry times out, or the
- * server does not have that log, there is no answer. The participant then asks again.
+ * <p><b>Promised:</b> an answer always comes from the log. If the connection is cut, the outcome query times out, or
+ * the server does not have that log, there is no answer. The participant then asks again.
  *
- * <p>A connection can be lost without notice to either side. So if an inquiry times out, and no other call on the
+ * <p>A connection can be lost without notice to either side. So if an outcome query times out, and no other call on the
  * channel was answered in the meantime, the next call opens a new connection.
  *
  * <p><b>Not promised:</b> encryption. Configure it on the channel and the server. A client with {@link Access} to the
@@ -27,7 +27,7 @@ public final class GrpcInquiries {
     private GrpcInquiries() {}
 
     /**
-     * Returns an endpoint that asks for outcomes through this channel. An inquiry times out after 5 s. The caller
+     * Returns an endpoint that asks for outcomes through this channel. An outcome query times out after 5 s. The caller
      * closes the channel.
      *
      * @param access contains the secret that the service requires; {@link Access#open} if it requires none
@@ -39,7 +39,7 @@ public final class GrpcInquiries {
     }
 
     /**
-     * Returns the gRPC service that answers inquiries about these logs. Add it to a server. The caller closes the
+     * Returns the gRPC service that answers outcome queries about these logs. Add it to a server. The caller closes the
      * endpoints.
      *
      * @param homes the endpoints that answer, by the name of the log

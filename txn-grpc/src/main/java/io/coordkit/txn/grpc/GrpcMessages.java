@@ -20,8 +20,8 @@ import java.util.concurrent.CompletionStage;
  * Lets an outbox deliver messages to other processes, by the gRPC service {@code coordkit.txn.v1.MessageDestination}. It
  * can share its server with the other services of this module.
  *
- * <p><b>Promised:</b> a message counts as delivered only if the answer repeats its id. After any other answer or none, the
- * outbox repeats it. Lost connections are replaced as for {@link GrpcParticipants}.
+ * <p><b>Promised:</b> a message counts as delivered only if the answer repeats its ID. After any other answer or none,
+ * the outbox retries it. Lost connections are replaced as for {@link GrpcParticipants}.
  *
  * <p><b>Not promised:</b> encryption. Configure it on the channel and the server.
  *

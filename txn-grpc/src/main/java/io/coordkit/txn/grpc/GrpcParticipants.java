@@ -12,7 +12,7 @@ import java.util.Map;
  * Lets coordinators call participants in other processes, by the gRPC service {@code coordkit.txn.v1.Participant}.
  *
  * <p><b>Promised:</b> a reply is "done" or a refusal only if the participant itself said so. If the connection is cut,
- * the call times out, or a proxy answers with a status of its own, there is no reply. The coordinator then repeats the
+ * the call times out, or a proxy answers with a status of its own, there is no reply. The coordinator then retries the
  * call.
  *
  * <p>A try whose result is needed has a gRPC method of its own, {@code TryForResult}. A server without this method

@@ -11,7 +11,7 @@ import java.util.Map;
  * share its server with the other services of this module.
  *
  * <p><b>Promised:</b> a reply is "done" or a refusal only if the participant itself said so. After any other answer or
- * none, the saga repeats the call. Lost connections are replaced as for {@link GrpcParticipants}.
+ * none, the saga retries the call. Lost connections are replaced as for {@link GrpcParticipants}.
  *
  * <p><b>Not promised:</b> encryption. Configure it on the channel and the server. A client with {@link Access} to the
  * service can run and compensate any step.

@@ -19,7 +19,7 @@ import java.util.Map;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** The gRPC service that passes each inquiry to the log that the inquiry names. Thread-safe. */
+/** The gRPC service that passes each outcome query to the log that the outcome query names. Thread-safe. */
 final class OutcomeService extends OutcomesGrpc.OutcomesImplBase {
     private static final Logger log = LoggerFactory.getLogger(OutcomeService.class);
 

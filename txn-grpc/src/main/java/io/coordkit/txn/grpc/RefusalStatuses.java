@@ -17,7 +17,7 @@ import java.util.Optional;
  * code is in the metadata. Proxies, load balancers and gRPC itself can answer with any status. So only the metadata
  * show that the participant has answered.
  *
- * <p>Processes of Coordkit's first release neither send nor read a business code or {@code coordkit-busy}.
+ * <p>Processes of release 1 neither send nor read a business code or {@code coordkit-busy}.
  */
 final class RefusalStatuses {
     private static final Metadata.Key<String> CODE = key("coordkit-refusal");

@@ -33,7 +33,7 @@ final class SecretHeader {
         return access.secrets().isEmpty() ? channel : ClientInterceptors.intercept(channel, new Sending(access));
     }
 
-    /** Returns a service that refuses calls without the secret. */
+    /** Returns a service that rejects calls without the secret. */
     static BindableService before(BindableService service, Access access) {
         return access.secrets().isEmpty() ? service : () -> ServerInterceptors.intercept(service, new Checking(access));
     }
@@ -51,7 +51,7 @@ final class SecretHeader {
         }
     }
 
-    /** Refuses calls without a correct secret. */
+    /** Rejects calls without a correct secret. */
     private static final class Checking implements ServerInterceptor {
         private final Access access;
         private final WrongSecrets wrongSecrets = new WrongSecrets(log, System::nanoTime);

@@ -26,7 +26,7 @@ final class ServerReplies {
 
     /**
      * @param noun what gets the calls, for messages
-     * @param repetition the sentence that says who repeats a call
+     * @param repetition the sentence that says who retries a call
      */
     ServerReplies(String noun, String repetition) {
         this.noun = noun;

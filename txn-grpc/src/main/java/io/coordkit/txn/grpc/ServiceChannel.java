@@ -48,7 +48,7 @@ final class ServiceChannel {
     }
 
     /**
-     * Makes a call. It fails at once if the server is unreachable, because the caller repeats it by its own schedule.
+     * Makes a call. It fails at once if the server is unreachable, because the caller retries it by its own schedule.
      *
      * @param repeats tells whether an answer repeats the values of the request. Only then does it count
      * @param refusal returns the reply if a failure is a refusal

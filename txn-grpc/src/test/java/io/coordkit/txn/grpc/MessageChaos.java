@@ -48,7 +48,7 @@ abstract class MessageChaos {
     private static final int CLIENTS = 16;
     private static final int COUNTERS = 2;
     private static final Duration MAX_WAIT = Duration.ofMinutes(3);
-    /** How long a participant repeats a call that deadlocks. */
+    /** How long a participant retries a call that deadlocks. */
     private static final Duration RETRY_TIME = ofSeconds(10);
 
     /** A new database for the participants, for 20 connections. The one before is not needed any more. */
@@ -105,7 +105,7 @@ abstract class MessageChaos {
 
     /**
      * Records the participant's failures. It may only give up a call after 10 s of contention, which happens on a very
-     * slow machine. The coordinator then repeats the call.
+     * slow machine. The coordinator then retries the call.
      */
     private static BranchEndpoint watched(GuardedParticipant guarded, Queue<String> failures) {
         return call -> {

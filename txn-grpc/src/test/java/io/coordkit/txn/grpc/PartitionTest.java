@@ -62,7 +62,9 @@ class PartitionTest {
     /** The transfer that meets the cut. */
     private String gid = "";
 
-    /** One participant with its database and two links to the coordinator, one for calls and one for inquiries. */
+    /**
+     * One participant with its database and two links to the coordinator, one for calls and one for outcome queries.
+     */
     private final class Side {
         private final JdbcDataSource database = database();
         private final TcpProxy calls;

@@ -26,7 +26,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Passes each call to the participant that it names, and each inquiry to the log that it names. Never blocks. Its
+ * Passes each call to the participant that it names, and each outcome query to the log that it names. Never blocks. Its
  * methods throw an {@link IllegalArgumentException} for a malformed request. Thread-safe.
  */
 final class BranchCallDispatcher {

@@ -17,17 +17,17 @@ import java.time.Duration;
  * Opens endpoints that call participants, deliver messages or ask a transaction log over HTTP. A URL has the form
  * {@code http://host:port/path} or {@code https://host:port/path}. The port and the path are optional.
  *
- * <p><b>Promised:</b> an answer counts only if it has Coordkit's own header, and repeats the ids and the operation of
+ * <p><b>Promised:</b> an answer counts only if it has Coordkit's own header, and repeats the IDs and the operation of
  * the request. If the connection is cut, the call times out, or a proxy answers by itself, the returned
- * {@code CompletionStage} fails, and the request is repeated later. Redirects are not followed. An answer may have at
+ * {@code CompletionStage} fails, and the request is retried later. Redirects are not followed. An answer may have at
  * most 1 MiB.
  *
  * <p>Unless an endpoint is given a timeout, a call may take as long as its coordinator, saga or outbox waits, and at
  * least 5 s.
  *
  * <p>A server may answer with the status 429 or 503 and the header {@code Retry-After}. The endpoint then does not send
- * the same request again for that time, up to a minute. A repeat that comes earlier waits. If that wait would take more
- * than half of its timeout, the repeat fails as busy instead. Other requests are not delayed.
+ * the same request again for that time, up to a minute. A retry that comes earlier waits. If that wait would take more
+ * than half of its timeout, the retry fails as busy instead. Other requests are not delayed.
  *
  * <p>A request is retried at once if its connection breaks or is refused, or if it gets a 503 that is neither
  * {@code busy} nor has a {@code Retry-After}. If that happens twice for one request, the endpoint opens new
@@ -98,13 +98,14 @@ public final class HttpEndpoints {
                 sender::close);
     }
 
-    /** Returns an endpoint that asks for outcomes at a URL. An inquiry times out after 5 s. */
+    /** Returns an endpoint that asks for outcomes at a URL. An outcome query times out after 5 s. */
     public static InquiryEndpoint inquiries(URI url, HttpAccess access) {
         return new RemoteLog(sender(url, access));
     }
 
     /**
-     * Returns an endpoint that asks for outcomes through a client of the application. An inquiry times out after 5 s.
+     * Returns an endpoint that asks for outcomes through a client of the application. An outcome query times out after
+     * 5 s.
      *
      * @param client must not follow redirects. With a secret, it must not have an authenticator
      * @throws IllegalArgumentException if the client is not allowed
@@ -114,7 +115,7 @@ public final class HttpEndpoints {
                 checked(url), HttpClientSource.given(client, access), access, CallLimit.exactly(TIMEOUT)));
     }
 
-    /** Returns an endpoint that asks for outcomes as the settings say. An inquiry times out after 5 s. */
+    /** Returns an endpoint that asks for outcomes as the settings say. An outcome query times out after 5 s. */
     public static InquiryEndpoint inquiries(URI url, Settings settings) {
         return new RemoteLog(sender(url, settings, TIMEOUT));
     }

@@ -54,7 +54,7 @@ final class HttpProtocol {
     /** The same number as in the metadata of gRPC, whose names these headers have. */
     static final String FORMAT_2 = "2";
 
-    /** The operation of an inquiry. */
+    /** The operation of an outcome query. */
     static final String INQUIRE = "inquire";
 
     static final String ACT = "act";
@@ -78,7 +78,7 @@ final class HttpProtocol {
         return constant.name().toLowerCase(Locale.ROOT).replace('_', '-');
     }
 
-    /** Cuts a reason to the length that a log keeps. Servers refuse long headers. */
+    /** Cuts a reason to the length that a log keeps. Servers reject long headers. */
     static String cut(String reason) {
         return Decision.abort(reason).reason();
     }

@@ -25,7 +25,7 @@ final class LimitedBody implements HttpResponse.BodySubscriber<byte[]> {
 
     /**
      * Returns the reader of an answer. It discards a result that is declared as too large, because the headers suffice
-     * to refuse the call.
+     * to reject the call.
      *
      * @param onTooLong gets the reason, because the JDK may only report that the connection was closed
      */

@@ -15,8 +15,9 @@ import java.net.URI;
 import java.util.Arrays;
 
 /**
- * Reads the answer to a call, an inquiry or a message. Proxies and gateways answer with any status, so only Coordkit's own headers
- * show who has answered. For all other answers, the methods throw a {@link TxnException}: the outcome is unknown.
+ * Reads the answer to a call, an outcome query or a message. Proxies and gateways answer with any status, so only
+ * Coordkit's own headers show who has answered. For all other answers, the methods throw a {@link TxnException}: the
+ * outcome is unknown.
  *
  * <p>Messages never quote an answer of another program, because it may repeat the request with its secret.
  */

@@ -21,8 +21,8 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads a call, an inquiry or a message from the headers of a request. If a header is missing or malformed, the methods throw an
- * {@link IllegalArgumentException} that names the header.
+ * Reads a call, an outcome query or a message from the headers of a request. If a header is missing or malformed, the
+ * methods throw an {@link IllegalArgumentException} that names the header.
  */
 final class ReceivedRequest {
     private final Function<String, @Nullable String> headers;

@@ -8,7 +8,7 @@ import java.util.concurrent.CompletionStage;
 
 /** Asks a transaction log in another process for outcomes. Thread-safe. */
 final class RemoteLog implements InquiryEndpoint {
-    /** While a log hangs, a participant asks about hundreds of branches. Each open inquiry takes a thread. */
+    /** While a log hangs, a participant asks about hundreds of branches. Each open outcome query takes a thread. */
     static final int MAX_OPEN = 32;
 
     private final RequestSender sender;

@@ -73,7 +73,7 @@ final class RequestSender {
         this.limit = limit;
     }
 
-    /** From now on, further requests wait until an open one has ended. That wait counts towards their time limit. */
+    /** From now on, further requests wait until an open one has ended. That wait counts towards their timeout. */
     void limitOpenRequests(int most) {
         senders.setCorePoolSize(most);
         senders.setMaximumPoolSize(most);
@@ -98,7 +98,7 @@ final class RequestSender {
         running.add(answer);
         Future<?> alarm = alarms.after(timeout, () -> {
             try {
-                replaceIfSilent(client, answersBefore); // first, because the caller may repeat the call at once
+                replaceIfSilent(client, answersBefore); // first, because the caller may retry the call at once
             } finally {
                 answer.completeExceptionally(new TxnException(
                         "No complete answer from " + uri + " within " + LogText.duration(timeout), null));

@@ -14,7 +14,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 
-/** Writes calls, inquiries and messages as HTTP requests. {@link ReceivedRequest} reads them. */
+/** Writes calls, outcome queries and messages as HTTP requests. {@link ReceivedRequest} reads them. */
 final class RequestWriter {
     private RequestWriter() {}
 

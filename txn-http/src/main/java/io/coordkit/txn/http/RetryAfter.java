@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Remembers the requests whose answer had the header {@code Retry-After} (RFC 9110, section 10.2.3). Only their repeats
+ * Remembers the requests whose answer had the header {@code Retry-After} (RFC 9110, section 10.2.3). Only their retries
  * wait, so an answer to one request never delays the others. Thread-safe.
  */
 final class RetryAfter {

@@ -22,7 +22,7 @@ import org.slf4j.LoggerFactory;
  * destination, or asks for the outcome of a transaction. {@link TxnServer} runs the handler on the JDK's server, and
  * {@link TxnServlet} in a servlet container. It needs one URL, and ignores the path.
  *
- * <p><b>Promised:</b> the secret is checked before the body is read. A body of more than 1 MiB is refused as soon as
+ * <p><b>Promised:</b> the secret is checked before the body is read. A body of more than 1 MiB is rejected as soon as
  * its length is known. A participant's failure is logged here. The coordinator gets the exception's class and SQL
  * state, but never its message.
  *
@@ -37,8 +37,8 @@ import org.slf4j.LoggerFactory;
  *   <li>Each endpoint that may block gets 32 threads. One kind of call, such as tries, can use at most 28 of them. A
  *       call that gets no thread within 2.5 s is answered with {@code busy}. This is logged at most once in 10 s.
  *   <li>Each destination gets 32 threads. While deliveries hang, this grows up to 128 for first attempts and 128 for
- *       repeats. A message waits up to 15 s for a thread. If it arrives again while its first delivery still runs, the
- *       repeat waits for the outcome of that delivery.
+ *       retries. A message waits up to 15 s for a thread. If it arrives again while its first delivery still runs, the
+ *       retry waits for the outcome of that delivery.
  * </ul>
  *
  * <p>Endpoints that may block are called on daemon threads, which exist only while there is work. So there is nothing
@@ -79,7 +79,7 @@ public final class TxnHandler {
     }
 
     /**
-     * Returns a handler that answers inquiries.
+     * Returns a handler that answers outcome queries.
      *
      * @param homes the endpoints that answer, such as {@code tcc.inquiries()}, by the name of the log
      */
@@ -87,7 +87,7 @@ public final class TxnHandler {
         return of(Map.of(), homes, access);
     }
 
-    /** Returns a handler that serves participants and answers inquiries at the same URL. */
+    /** Returns a handler that serves participants and answers outcome queries at the same URL. */
     public static TxnHandler of(
             Map<String, ? extends BranchEndpoint> participants,
             Map<String, ? extends InquiryEndpoint> homes,

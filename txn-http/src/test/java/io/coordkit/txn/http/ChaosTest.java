@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Calls and inquiries pass proxies that lose, repeat and delay them, and sometimes answer by themselves. To repeat the
- * choices of a run, set {@code coordkit.seed} to its printed seed.
+ * Calls and outcome queries pass proxies that lose, repeat and delay them, and sometimes answer by themselves. To
+ * repeat the choices of a run, set {@code coordkit.seed} to its printed seed.
  */
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("extended")

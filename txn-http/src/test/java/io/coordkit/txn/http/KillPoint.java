@@ -9,7 +9,7 @@ import java.util.stream.Stream;
  * Where a transaction waits until a process is killed. Each point has a transaction of its own, so one kill hits all
  * points.
  *
- * @param branches the ids of the branches whose calls wait, one character each
+ * @param branches the IDs of the branches whose calls wait, one character each
  */
 record KillPoint(boolean paid, Operation operation, String branches, Moment moment) {
     enum Moment {

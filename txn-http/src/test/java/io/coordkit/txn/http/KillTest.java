@@ -127,7 +127,7 @@ class KillTest {
         String database = "jdbc:h2:" + directory.resolve("shop");
         Path output = directory.resolve("output");
         ExecutorService callers = Executors.newCachedThreadPool();
-        // The log answers no inquiries here, so the coordinator alone must end each branch.
+        // The log answers no outcome queries here, so the coordinator alone must end each branch.
         try (OrdersLog orders = new OrdersLog();
                 RawServer relay = new RawServer(this::relay);
                 Coordkit kit = Shop.coordinator(directory.resolve("log"), relay.url(), Map.of());

@@ -6,7 +6,7 @@ import java.net.URI;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 
-/** Answers inquiries over HTTP at a fixed URL, for whichever coordinator runs at the moment. */
+/** Answers outcome queries over HTTP at a fixed URL, for whichever coordinator runs at the moment. */
 final class OrdersLog implements AutoCloseable {
     private volatile InquiryEndpoint current =
             inquiry -> CompletableFuture.failedStage(new IllegalStateException("no coordinator is running"));

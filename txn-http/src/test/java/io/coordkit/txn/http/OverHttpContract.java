@@ -10,8 +10,8 @@ import java.util.Map;
 import org.junit.jupiter.api.AfterEach;
 
 /**
- * The participant contract for a participant behind a URL, in any language. Calls and inquiries both travel over HTTP,
- * with the secret {@link Calls#SECRET}.
+ * The participant contract for a participant behind a URL, in any language. Calls and outcome queries both travel over
+ * HTTP, with the secret {@link Calls#SECRET}.
  */
 abstract class OverHttpContract extends ParticipantContract {
     private final List<AutoCloseable> opened = new ArrayList<>();

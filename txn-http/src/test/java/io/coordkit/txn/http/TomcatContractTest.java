@@ -7,7 +7,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
-/** The same behind a servlet. Calls are asynchronous requests, and inquiries are not. */
+/** The same behind a servlet. Calls are asynchronous requests, and outcome queries are not. */
 @Tag("slow")
 @Tag("platform")
 class TomcatContractTest extends JdkServerContractTest {

@@ -141,7 +141,7 @@ final class DeliveryAttempt {
         }
     }
 
-    /** Lets a client that supports this end its request, so that the repeat does not run beside it. */
+    /** Lets a client that supports this end its request, so that the retry does not run beside it. */
     private void cancelStage() {
         try {
             if (stage != null) {
@@ -160,7 +160,7 @@ final class DeliveryAttempt {
             batch.end(null);
             return;
         }
-        // A transport has the same time limit, and may notice its end before the sender does.
+        // A transport has the same timeout, and may notice its end before the sender does.
         boolean isLate = !target.isAsync() && System.nanoTime() - began >= limit.toNanos();
         Throwable failure = LogText.printable(thrown);
         String error = isLate ? DeliveryTimeouts.error(limit) : DeliveryFailureReports.describe(failure);

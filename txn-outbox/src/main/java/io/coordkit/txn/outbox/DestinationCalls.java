@@ -113,7 +113,7 @@ final class DestinationCalls {
         return Optional.empty();
     }
 
-    /** Ends the batch if its call has exceeded the time limit. A destination that acknowledges later gets longer. */
+    /** Ends the batch if its call has exceeded the timeout. A destination that acknowledges later gets longer. */
     void limit(MessageBatch batch, long now) {
         if (target.isAsync()) {
             batch.reportLateCall(now, parts.timeouts()).ifPresent(reports::unanswered);
@@ -127,7 +127,7 @@ final class DestinationCalls {
         }
     }
 
-    /** Warns if the call of an aborted batch still runs a second after its time limit. */
+    /** Warns if the call of an aborted batch still runs a second after its timeout. */
     void reportStuck(MessageBatch batch, long now) {
         batch.reportLateCall(now - Duration.ofSeconds(1).toNanos(), parts.timeouts())
                 .ifPresent(reports::stuck);

@@ -36,7 +36,7 @@ final class HeaderColumn {
         return true;
     }
 
-    /** Refuses headers with the name of the script, unless the column is known. */
+    /** Rejects headers with the name of the script, unless the column is known. */
     void require() {
         if (!isKnown) {
             atStart.forEach(table -> table.require("A message with headers", NAME));

@@ -17,14 +17,14 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The row of one id, in the transaction of one call of {@link Inbox#once}. Not thread-safe.
+ * The row of one ID, in the transaction of one call of {@link Inbox#once}. Not thread-safe.
  *
  * <p>The counter {@code seen} also carries the row's {@link LocalTransaction.Mark}. If the transaction could end unseen,
  * the row is inserted with its mark. So the check after the work is the only further statement in the caller's
  * transaction.
  */
 final class InboxRow {
-    /** Is added to the counter as the mark. No id has that many calls. */
+    /** Is added to the counter as the mark. No ID has that many calls. */
     static final long IN_DOUBT = 1L << 40;
 
     private static final String ONE = " WHERE receiver = ? AND id = ?";
@@ -53,7 +53,7 @@ final class InboxRow {
         this.isMarked = !local.seesAllStatements() && sql.dialect().endsTransactionsImplicitly();
     }
 
-    /** Stores the id, and returns what an earlier call has stored. Empty for the first call. */
+    /** Stores the ID, and returns what an earlier call has stored. Empty for the first call. */
     Optional<Seen> insert(Duration retention) throws SQLException {
         long first = isMarked ? IN_DOUBT + 1 : 1;
         CountedRows rows = new CountedRows(
@@ -120,12 +120,12 @@ final class InboxRow {
         return same.update("UPDATE " + table + " SET seen = seen " + change, key) == 1;
     }
 
-    /** After a deadlock, the row is gone. Another transaction may have committed the id since then. */
+    /** After a deadlock, the row is gone. Another transaction may have committed the ID since then. */
     private String mine() {
         return isMarked ? ONE + " AND seen > " + IN_DOUBT : ONE;
     }
 
-    /** Frees the id after a failure, in case the caller commits nevertheless. */
+    /** Frees the ID after a failure, in case the caller commits nevertheless. */
     private void delete(Throwable failure) {
         try {
             // A delete of a missing row would wait for the duplicate that has taken its place.

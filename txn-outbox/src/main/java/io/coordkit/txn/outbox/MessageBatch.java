@@ -101,7 +101,7 @@ final class MessageBatch {
         return abort(failure);
     }
 
-    /** Ends the batch if its call has exceeded its time limit, and returns the message of this call. */
+    /** Ends the batch if its call has exceeded its timeout, and returns the message of this call. */
     synchronized Optional<StoredMessage> abortLateCall(long now, DeliveryTimeouts limits) {
         return isCalling ? abortCallAfter(now, limit(limits)) : Optional.empty();
     }

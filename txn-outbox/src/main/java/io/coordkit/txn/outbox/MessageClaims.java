@@ -110,7 +110,7 @@ final class MessageClaims {
      * @param claim a number without deaths. If this method throws after a call of {@code sending}, pass it to {@link
      *     #releaseTaken}
      * @param room the most messages to claim
-     * @param newest messages that were created later are not offered, unless the database's clock was set back
+     * @param newest messages that were created later are not offered, except after a rollback of the database's clock
      * @param sending is called before the statement is sent, and returns a time by the database's clock. A statement that
      *     arrives after that time offers nothing, because its sender may have given up
      */

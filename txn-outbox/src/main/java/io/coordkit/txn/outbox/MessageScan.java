@@ -236,7 +236,7 @@ final class MessageScan {
         if (open.defers(oldest.key())) {
             return List.of();
         }
-        // A time after the query's own means that the database's clock was set back.
+        // A time after the query's own means a rollback of the database's clock.
         if (oldest.createdMillis() > newest && oldest.createdMillis() <= oldest.readMillis()) {
             later.accept(oldest.key());
             return List.of();

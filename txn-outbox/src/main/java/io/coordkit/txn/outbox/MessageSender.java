@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * <p>Two scans take turns. The sweep reads all keys at each poll, which gives the guarantee. The other scan reads only
  * the keys that are known to have messages, for example after a commit in this process. So these keys wait neither for
  * the poll, nor until the sweep has passed a large backlog or many blocked keys. Both claim only first attempts. They
- * leave repeats and suspects to two further scans, which read nothing while there are none.
+ * leave retries and suspects to two further scans, which read nothing while there are none.
  *
  * <p>A poll begins with one read for all destinations. If this destination has no message, there is no sweep.
  * Thread-safe.

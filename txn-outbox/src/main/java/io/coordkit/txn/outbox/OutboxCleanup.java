@@ -17,7 +17,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 
-/** Deletes the rows of unused keys and the expired ids of inboxes, and measures the backlogs. Thread-safe. */
+/** Deletes the rows of unused keys and the expired IDs of inboxes, and measures the backlogs. Thread-safe. */
 final class OutboxCleanup {
     private static final Duration INTERVAL = Duration.ofSeconds(10);
 

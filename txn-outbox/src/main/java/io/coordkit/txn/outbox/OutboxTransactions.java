@@ -14,7 +14,7 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the transactions of {@link Outbox#inTransaction} and of inboxes, and repeats them after a conflict. Thread-safe.
+ * Runs the transactions of {@link Outbox#inTransaction} and of inboxes, and retries them after a conflict. Thread-safe.
  */
 record OutboxTransactions(UserCodeRunner runner, CallerTransactions callers, WorkGate gate) {
     private static final SqlRetryPolicy REPEATS =

@@ -19,7 +19,7 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An inbox in a table. A call first inserts its id. The primary key makes a simultaneous call wait, until the
+ * An inbox in a table. A call first inserts its ID. The primary key makes a simultaneous call wait, until the
  * transaction of the first call has ended. Each row has its own expiry, so processes may have different retentions.
  *
  * @param purge is told of each new row
@@ -53,7 +53,7 @@ record SqlInbox(String receiver, OutboxTables tables, OutboxTransactions transac
                 stored -> read(stored.result(), id, codec));
     }
 
-    /** The work of the first call with an id. */
+    /** The work of the first call with an ID. */
     @FunctionalInterface
     private interface First<T> {
         T run(InboxRow row, Connection connection) throws SQLException;

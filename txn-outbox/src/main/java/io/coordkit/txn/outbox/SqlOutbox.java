@@ -107,7 +107,7 @@ public final class SqlOutbox {
         }
 
         /**
-         * Sets when a delivery is interrupted and counts as failed: 10 ms to 1 day, by default 30 s. Each repeat after
+         * Sets when a delivery is interrupted and counts as failed: 10 ms to 1 day, by default 30 s. Each retry after
          * a timeout gets twice the time, up to eight times this limit.
          *
          * <p>For an {@link AsyncDestination}, the outbox only logs a warning at this time. It gives up the attempt
@@ -134,15 +134,15 @@ public final class SqlOutbox {
          * Limits how many calls this process makes to each destination at the same time: 1 to 256. A call of an
          * {@link AsyncDestination} counts until its future completes.
          *
-         * <p>New messages and repeats of failed ones must not block each other. So with a limit of 3 or more, each of
+         * <p>New messages and retries of failed ones must not block each other. So with a limit of 3 or more, each of
          * the two groups leaves an eighth of the calls to the other, and at least one. For example, with a limit of 8,
-         * at most 7 calls are repeats. With a limit of 2, only one is.
+         * at most 7 calls are retries. With a limit of 2, only one is.
          *
          * <p>Without this setting, a destination usually gets up to 8 calls at once. A destination in this process may
-         * get fewer, because it shares the pool's connections with the other parts of Coordkit. An
+         * get fewer, because it shares the pool's connections with the other components of Coordkit. An
          * {@link AsyncDestination} gets 3 threads, and thousands of its futures can be open.
          *
-         * <p>The default of 8 grows while calls hang, up to 128 first attempts and 128 repeats. A call hangs if it
+         * <p>The default of 8 grows while calls hang, up to 128 first attempts and 128 retries. A call hangs if it
          * takes more than 1.25 s, and three times as long as recent deliveries. But a destination in this process may
          * hang on a locked row, and more calls would then use up the pool. So it gets more threads only while its
          * hanging calls outnumber the pool's connections in use.
@@ -152,7 +152,7 @@ public final class SqlOutbox {
             return this;
         }
 
-        /** Sets how long inboxes remember an id: 1 s to 36,500 days, by default 7 days. */
+        /** Sets how long inboxes remember an ID: 1 s to 36,500 days, by default 7 days. */
         public Builder inboxRetention(Duration time) {
             inboxRetention = OutboxSetting.INBOX_RETENTION.check(time);
             return this;

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Calls that hang leave threads and connections to others. No test waits as long as the default time limit. */
+/** Calls that hang leave threads and connections to others. No test waits as long as the default timeout. */
 @Tag("slow")
 @Tag("extended")
 class DeliverySharesTest extends Deliveries {

@@ -41,7 +41,7 @@ class KeylessClaimsTest extends Deliveries {
     private final Outbox outbox = open(quick(pool).lease(HOUR));
     private final Queue<String> statements = new ConcurrentLinkedQueue<>();
 
-    /** Returns the ids in the order of the table. */
+    /** Returns the IDs in the order of the table. */
     private List<String> sendKeyless(int count) throws SQLException {
         return outbox.inTransaction(connection -> IntStream.range(0, count)
                 .mapToObj(i -> outbox.send("mail", null, new byte[0]))
@@ -97,7 +97,7 @@ class KeylessClaimsTest extends Deliveries {
         List<String> ids = sendKeyless(4);
         change(ids.get(0), "created_ms = 1, failures = 1, due_ms = 1");
         change(ids.get(1), "created_ms = 1");
-        change(ids.get(3), "created_ms = created_ms + 3600000"); // the clock was set back
+        change(ids.get(3), "created_ms = created_ms + 3600000"); // a clock rollback
 
         assertThat(take(claims(pool), 8, 1)).containsExactly(ids.get(1), ids.get(3));
     }
@@ -215,7 +215,7 @@ class KeylessClaimsTest extends Deliveries {
         }
     }
 
-    /** After a timeout, the statement is repeated at once. The lease is longer than the test. */
+    /** After a timeout, the statement is retried at once. The lease is longer than the test. */
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aLostAnswer_leavesNoClaim_andIsNoDeath(boolean isTimeout) throws SQLException {

@@ -13,7 +13,7 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A sequence that would reorder messages is refused at the start, and the statements in the message correct it. */
+/** A sequence that would reorder messages is rejected at the start, and the statements in the message correct it. */
 @Tag("extended")
 class MessageSequenceTest {
     private static final String ALTER = "ALTER TABLE coordkit_outbox ALTER COLUMN seq ";

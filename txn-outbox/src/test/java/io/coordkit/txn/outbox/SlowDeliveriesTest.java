@@ -13,7 +13,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutionException;
 import org.junit.jupiter.api.Test;
 
-/** A call that exceeds its time limit acknowledges nothing, and its repeat gets more time. */
+/** A call that exceeds its timeout acknowledges nothing, and its retry gets more time. */
 class SlowDeliveriesTest extends Deliveries {
     private static final Duration LIMIT = Duration.ofMillis(200);
 

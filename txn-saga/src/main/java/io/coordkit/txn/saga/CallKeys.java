@@ -7,13 +7,13 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The names by which other services recognise a repeated call. They remember these, so the way to compute them never
- * changes. A call gets a new generation when an operator has settled it as having no effect.
+ * The names by which other services recognise a duplicate call. They remember these, so the way to compute them never
+ * changes. A call gets a new generation when an operator has resolved it as having no effect.
  */
 final class CallKeys {
     private CallKeys() {}
 
-    /** The idempotency key of an outside call of the current step. The UUID has version 8 (RFC 9562). */
+    /** The idempotency key of an external call of the current step. The UUID has version 8 (RFC 9562). */
     static String external(SagaRow row, boolean isCompensation) {
         String run = run(row.start.run(), row.note(isCompensation ? Note.COMPENSATION_KEY : Note.ACTION_KEY));
         String hash =

@@ -80,7 +80,7 @@ public final class GuardedSagaParticipantBuilder {
     /**
      * Opens the participant, and connects to its database at once.
      *
-     * @throws ConfigurationException if the database is not supported, refuses the table, or could lose acknowledged
+     * @throws ConfigurationException if the database is not supported, rejects the table, or could lose acknowledged
      *     commits
      * @throws BackendUnreachableException if the database does not answer
      */

@@ -12,7 +12,7 @@ import java.util.Optional;
  * A cancellation in the caller's transaction. {@link SagaStore#change} decides again after a conflict, which needs a
  * rollback. Here the row is locked first, so the decision is made once, and holds until the caller commits.
  *
- * <p>The wait for the lock is a series of polls. A statement that waited would need a time limit on the caller's
+ * <p>The wait for the lock is a series of polls. A statement that waited would need a timeout on the caller's
  * session, and its failure would end the caller's transaction. Immutable.
  */
 record JoinedCancel(SagaEngine engine, RunHandle saga, String reason) {

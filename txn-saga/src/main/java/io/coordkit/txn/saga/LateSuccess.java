@@ -48,7 +48,7 @@ record LateSuccess(SagaRow caller, boolean isCompensation) {
         }
         if (row.needsAttention() && !hasAnother && row.stepNo == caller.stepNo && row.done == caller.done) {
             change.after.lastError = call() + " has succeeded after the saga stopped";
-            return Optional.of(change); // the new revision refuses a settling that rests on an earlier check
+            return Optional.of(change); // the new revision rejects a resolution that rests on an earlier check
         }
         return Optional.empty();
     }

@@ -16,7 +16,7 @@ public final class ParticipantContext {
         this.connection = connection;
     }
 
-    /** The id that the application has given to the saga. */
+    /** The ID that the application has given to the saga. */
     public String sagaId() {
         return call.sagaId();
     }

@@ -95,7 +95,7 @@ final class RemoteCall {
         return answer;
     }
 
-    /** Returns the change for a failure that is not counted and repeated in the usual way. */
+    /** Returns the change for a failure that is not counted and retried in the usual way. */
     Optional<SagaChange> unusual(Throwable failure, String error) {
         if (reply instanceof BranchReply.Refused refusal && refusal.code() == BranchReply.Code.HEURISTIC) {
             return Optional.of(new SagaChange(row).failed(error).stop(Attention.GUARD_IN_DOUBT, error));

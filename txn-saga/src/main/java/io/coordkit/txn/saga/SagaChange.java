@@ -178,7 +178,7 @@ final class SagaChange {
                 && after.current().role() == StepList.Role.STEP
                 && !after.current().waits();
         if (after.isInDoubt || isStopped || (mayTakeEffect && isHeld())) {
-            return this; // An operator may be working on this step by hand, so the saga still needs attention.
+            return this; // An operator may be working on this step manually, so the saga still needs attention.
         }
         int end = after.start.steps().size();
         if (after.attention == SagaRow.Attention.LATE_SUCCESS) {

@@ -30,7 +30,7 @@ final class SagaCrashCounts implements CrashCounter.Counts<SagaCrashCounts.Count
     private final SagaGuardTable table;
     private final CrashCounter<Counted> crashes;
 
-    /** The counts of repeats that have returned, but that could not be deleted. They are no deaths. */
+    /** The counts of retries that have returned, but that could not be deleted. They are no deaths. */
     private final Set<List<String>> outdated = ConcurrentHashMap.newKeySet();
 
     /** A call of an action, or else of a compensation. */

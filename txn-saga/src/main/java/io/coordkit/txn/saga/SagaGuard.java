@@ -31,7 +31,7 @@ import java.util.Optional;
  * insert is rolled back. So a retry works once an operator has brought the row back.
  *
  * <p>A refusal rolls back the business writes together with the row. A second transaction then stores the refusal, and
- * only then is it sent. If a repeated call has written the row in between, the answer is that of the row.
+ * only then is it sent. If a retried call has written the row in between, the answer is that of the row.
  *
  * <p>A row is deleted a retention after the end of its run. Each call was sent before that end. So a call that finds no
  * row, and is younger than half the retention, is really the first one. The other half allows for wrong clocks. The age

@@ -45,9 +45,9 @@ record SagaGuardRow(
 
     /**
      * Returns the refusal that each call gets if the row is in doubt, or belongs to another participant. This includes
-     * a compensation: sagas have no inquiries, so nothing else would undo the action.
+     * a compensation: sagas have no outcome queries, so nothing else would undo the action.
      *
-     * <p>The run's random id stands for both log and gid. Requests are not compared, because the first one counts.
+     * <p>The run's random ID stands for both log and gid. Requests are not compared, because the first one counts.
      */
     Optional<TryReply> obstacle(SagaCall call, String reader) {
         BranchIdentity step = BranchIdentity.of(call.run(), call.step());

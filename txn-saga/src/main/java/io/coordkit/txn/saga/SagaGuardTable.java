@@ -136,7 +136,7 @@ final class SagaGuardTable {
      */
     int end(Statements sql, List<String> runs) throws SQLException {
         Set<String> unknown = new TreeSet<>(runs);
-        // The count of a running repeat is no such row, because it will be deleted.
+        // The count of a running retry is no such row, because it will be deleted.
         String lasting = " AND (step = ? OR step NOT LIKE '% %')";
         sql.list(
                         row -> row.getString(1),

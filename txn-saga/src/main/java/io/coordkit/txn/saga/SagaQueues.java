@@ -216,7 +216,7 @@ final class SagaQueues {
     }
 
     /**
-     * The open sagas of one plan, with the id of one of them.
+     * The open sagas of one plan, with the ID of one of them.
      *
      * @param waiting how many only wait for a time or a signal
      */

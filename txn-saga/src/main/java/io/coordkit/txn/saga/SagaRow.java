@@ -27,7 +27,7 @@ final class SagaRow implements SagaStatus {
         FAILED(1),
         KEY_FORGOTTEN(2),
         IN_DOUBT(3),
-        /** By an operator. Processes of the third release read this and all higher codes as {@link #FAILED}. */
+        /** By an operator. Processes of release 3 read this and all higher codes as {@link #FAILED}. */
         STOPPED(4),
         /** The participant's guard cannot tell what remains of the step. */
         GUARD_IN_DOUBT(5),
@@ -176,7 +176,7 @@ final class SagaRow implements SagaStatus {
         return note(Note.REPORTED) > 0;
     }
 
-    /** Whether a local step may have committed a part of its work, and no operator has settled that. */
+    /** Whether a local step may have committed a part of its work, and no operator has resolved that. */
     boolean isPartlyDone() {
         return isInDoubt && !isReported();
     }
@@ -226,7 +226,7 @@ final class SagaRow implements SagaStatus {
     }
 
     /**
-     * Whether the statement that leads to the current step can also begin it, which saves a commit. An outside call
+     * Whether the statement that leads to the current step can also begin it, which saves a commit. An external call
      * begins only when it has a thread, because the memory of its key counts from then.
      */
     boolean canBeginEarly() {

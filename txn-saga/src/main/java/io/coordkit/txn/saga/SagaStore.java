@@ -73,7 +73,7 @@ record SagaStore(
         return creates ? client.start(schema, start) : client.inspect(schema, start);
     }
 
-    /** Runs statements in auto-commit mode, and repeats them after a conflict. */
+    /** Runs statements in auto-commit mode, and retries them after a conflict. */
     <T> T call(SqlExecutor.Work<T> work) {
         return executor.call(AFTER_CONTENTION, work);
     }
@@ -92,7 +92,7 @@ record SagaStore(
                 .findFirst();
     }
 
-    /** Inserts a saga with its slots. Returns the saga that has its id, which may be another one. */
+    /** Inserts a saga with its slots. Returns the saga that has its ID, which may be another one. */
     SagaRow insert(SagaRow row) {
         return call(sql -> row.start.steps().waits().isEmpty()
                 ? sagas.insert(sql, row)

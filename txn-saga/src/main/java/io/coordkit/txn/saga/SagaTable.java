@@ -78,7 +78,7 @@ final class SagaTable {
         return columns;
     }
 
-    /** Inserts a saga in auto-commit mode. Returns the saga that has its id, which may be another one. */
+    /** Inserts a saga in auto-commit mode. Returns the saga that has its ID, which may be another one. */
     SagaRow insert(Statements sql, SagaRow row) throws SQLException {
         while (true) {
             try {

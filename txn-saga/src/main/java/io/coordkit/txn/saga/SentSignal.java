@@ -96,7 +96,7 @@ final class SentSignal {
         boolean isEarly = saga.isGoingForward()
                 && saga.start.steps().get(step).waiting() == StepList.Waiting.BARE_SIGNAL
                 && saga.canAbortBefore(step);
-        // A repeat must take no lock. Where the update would take one, a query comes first.
+        // A retry must take no lock. Where the update would take one, a query comes first.
         if (saga.isGoingForward()
                 && !isEarly
                 && SagaQueues.locksOnlyChangedRows(sql.dialect())

@@ -110,7 +110,7 @@ public final class SqlSagas {
         }
 
         /**
-         * Sets how long a finished saga stays stored: 1 s to 10 years, by default 7 days. During this time, its id
+         * Sets how long a finished saga stays stored: 1 s to 10 years, by default 7 days. During this time, its ID
          * cannot start a new saga. If processes have different values, the shortest one applies.
          */
         public Builder retention(Duration time) {
@@ -118,7 +118,7 @@ public final class SqlSagas {
             return this;
         }
 
-        /** Sets the waits before a failed call is repeated. By default, they double from 100 ms to 1 minute. */
+        /** Sets the waits before a failed call is retried. By default, they double from 100 ms to 1 minute. */
         public Builder retry(RetrySchedule schedule) {
             retry = schedule;
             return this;
@@ -132,15 +132,15 @@ public final class SqlSagas {
 
         /**
          * Sets how many local steps run at once: 1 to 1,000. Keep it well below the size of the pool. By default, up to
-         * 8 run. There may be fewer, because all parts of Coordkit share a limited number of the pool's connections;
-         * see {@code docs/production/pools.md}.
+         * 8 run. There may be fewer, because all components of Coordkit share a limited number of the pool's
+         * connections; see {@code docs/production/pools.md}.
          */
         public Builder threads(int count) {
             threads = Optional.of(SagaSetting.THREADS.check(count));
             return this;
         }
 
-        /** Sets how many calls run at once for each participant and each outside step: 1 to 1,000, by default 16. */
+        /** Sets how many calls run at once for each participant and each external step: 1 to 1,000, by default 16. */
         public Builder permits(int count) {
             permits = Optional.of(ShareLimit.exactly(SagaSetting.PERMITS.check(count)));
             return this;

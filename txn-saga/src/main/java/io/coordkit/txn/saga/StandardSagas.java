@@ -121,7 +121,7 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
         return registered.newRow(SagaNames.id(id), bytes.clone());
     }
 
-    /** The version may differ, because a start may be repeated after an upgrade. */
+    /** The version may differ, because a start may be retried after an upgrade. */
     private SagaRun handle(SagaRow wanted, Object input, SagaRow stored, @Nullable SagaTask task) {
         if (stored.start.run().equals(wanted.start.run())) {
             engine.reports.started(wanted);

@@ -30,7 +30,7 @@ import org.slf4j.LoggerFactory;
 /**
  * One call of the current action or compensation of a saga, and the change that follows from it. Not thread-safe.
  *
- * <p>A call is done, refused or unknown. An unknown call is repeated. Only a refusal of an action aborts the saga.
+ * <p>A call is done, refused or unknown. An unknown call is retried. Only a refusal of an action aborts the saga.
  */
 final class StepAttempt<I> {
     private static final Logger log = LoggerFactory.getLogger(SqlSagas.class);
@@ -98,7 +98,7 @@ final class StepAttempt<I> {
         }
     }
 
-    /** If the row is unchanged after the rollback, the step itself had changed it. It would do so at each repeat. */
+    /** If the row is unchanged after the rollback, the step itself had changed it. It would do so at each retry. */
     private Optional<SagaChange> stopIfOvertakenByItself() {
         String error = "The step has cancelled its own saga in its own transaction, and was rolled back. To abort the"
                 + " saga, let the step throw a RefusedException";
@@ -186,7 +186,7 @@ final class StepAttempt<I> {
     }
 
     private <J, R> SagaChange outside(SagaStep<J, R> step, StepCode.Outside<J, R> code) throws Exception {
-        // Without an answer, only the repeated action tells whether there is something to undo.
+        // Without an answer, only the retried action tells whether there is something to undo.
         isCompensation &= row.stepNo < row.done || !code.guarantee().isAnswerRepeated();
         StepScope.WithKey scope = new StepScope.WithKey(stored, isCompensation);
         if (!isCompensation) {
@@ -212,7 +212,7 @@ final class StepAttempt<I> {
                     .find(row.id())
                     .filter(now -> now.epoch == row.epoch)
                     .isEmpty()) {
-                throw new LocalSteps.Overtaken(row); // an operator may have stopped the saga, to undo the call by hand
+                throw new LocalSteps.Overtaken(row); // an operator may have stopped the saga, to undo the call manually
             }
             isCompensation = true;
             Objects.requireNonNull(code.undo()).run(new StepScope.WithKey(stored, true), input(), result);

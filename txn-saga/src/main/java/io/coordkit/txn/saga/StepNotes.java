@@ -8,7 +8,7 @@ import java.util.stream.Stream;
 
 /**
  * Numbers that only the steps of a saga with failures have. They are stored in the column {@code steps} after kind and
- * role, as in {@code charge:OSs1a1:}. Processes of the third release skip them there, and never write that column
+ * role, as in {@code charge:OSs1a1:}. Processes of release 3 skip them there, and never write that column
  * again. Immutable.
  */
 record StepNotes(Map<Key, Integer> numbers) {
@@ -18,7 +18,7 @@ record StepNotes(Map<Key, Integer> numbers) {
 
     /** What a number counts. A missing number is 0. The letters are stored. */
     enum Note {
-        /** How often operators have settled a call of the step. */
+        /** How often operators have resolved a call of the step. */
         SETTLED('s'),
         /** The generation of the action's key. */
         ACTION_KEY('a'),

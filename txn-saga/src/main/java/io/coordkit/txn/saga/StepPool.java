@@ -6,8 +6,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * The share that one step has of some threads: those of all local steps, of one participant, or of its outside service.
- * It admits a few sagas for each thread. All others wait in the database. Thread-safe.
+ * The share that one step has of some threads: those of all local steps, of one participant, or of its external
+ * service. It admits a few sagas for each thread. All others wait in the database. Thread-safe.
  */
 final class StepPool {
     private static final int PERMITS_PER_THREAD = 8;

@@ -44,7 +44,7 @@ class StepScope implements SagaContext {
         }
     }
 
-    /** The scope of an outside call. */
+    /** The scope of an external call. */
     static final class WithKey extends StepScope implements SagaContext.Outside {
         private final boolean isCompensation;
 

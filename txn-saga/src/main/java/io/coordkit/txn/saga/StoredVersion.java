@@ -128,7 +128,7 @@ record StoredVersion(SagaRow row, Map<String, RegisteredDefinition<?>> registere
                 || isSame(own, row.input, PayloadChecks.readNew(own, written));
     }
 
-    /** Compares bytes unless they differ at each write, because {@code equals} may be missing or see only an id. */
+    /** Compares bytes unless they differ at each write, because {@code equals} may be missing or see only an ID. */
     @SuppressWarnings("unchecked") // The class is checked.
     private static <T> boolean isSame(Codec<T> own, byte[] stored, Object other) throws IOException {
         T value = own.read(stored.clone());

@@ -10,8 +10,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The call at which a saga stands, and the changes by which an operator ends it. Immutable.
  *
- * <p>If a saga has aborted while the outcome of a local or an outside action was unknown, that action is the call to
- * settle. For a remote step it is the compensation, because the participant's guard knows what to undo.
+ * <p>If a saga has aborted while the outcome of a local or an external action was unknown, that action is the call to
+ * resolve. For a remote step it is the compensation, because the participant's guard knows what to undo.
  */
 record StuckCall(SagaRow row) implements SagaDetails.Call, GuardedCall {
 
@@ -102,7 +102,7 @@ record StuckCall(SagaRow row) implements SagaDetails.Call, GuardedCall {
                                 + " yourself, and settle the call");
     }
 
-    /** Where a repeat could take effect twice, a retry is the operator's word that the call has no effect. */
+    /** Where a retry could take effect twice, a retry is the operator's word that the call has no effect. */
     SagaChange retry() {
         return switch (row.attention) {
             case KEY_FORGOTTEN, IN_DOUBT -> settle(false, null);
@@ -121,7 +121,7 @@ record StuckCall(SagaRow row) implements SagaDetails.Call, GuardedCall {
         return change;
     }
 
-    /** Only a stop keeps a saga at such a step. An outside action must not begin just to be undone. */
+    /** Only a stop keeps a saga at such a step. An external action must not begin just to be undone. */
     private boolean isAbortedBeforeItsCall() {
         return row.attention == Attention.STOPPED
                 && isExternal()

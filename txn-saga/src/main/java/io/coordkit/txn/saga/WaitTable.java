@@ -170,7 +170,7 @@ final class WaitTable {
                         && SagaRow.Attention.of(row.getInt(10)).takesSignals());
     }
 
-    /** Takes signals off their queues. Those that a repeating sender has locked stay for the next scan. */
+    /** Takes signals off their queues. Those that a retrying sender has locked stay for the next scan. */
     void seen(SqlSession sql, List<News> signals) throws SQLException {
         Map<Integer, List<String>> runsByStep = signals.stream()
                 .collect(Collectors.groupingBy(

@@ -206,7 +206,7 @@ abstract class GuardCases extends GuardedContract {
             CompletionStage<Boolean> done = mail.act(call)
                     .handle((reply, failure) -> failure == null && reply.reply() instanceof BranchReply.Done);
             assertThat(done.toCompletableFuture().get(1, TimeUnit.MINUTES)).isFalse();
-            if (effects(call).isEmpty()) { // PostgreSQL refuses the commit
+            if (effects(call).isEmpty()) { // PostgreSQL rejects the commit
                 assertThat(storedRuns()).isEmpty();
                 return;
             }

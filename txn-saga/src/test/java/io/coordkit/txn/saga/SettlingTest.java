@@ -24,7 +24,7 @@ import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** The order of stop, check and settling, and the calls that cross it. */
+/** The order of stop, check and resolution, and the calls that cross it. */
 class SettlingTest extends StuckSagas {
     @RegisterExtension
     static final SagaDatabase DATABASE = h2();

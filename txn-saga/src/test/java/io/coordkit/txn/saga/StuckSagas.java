@@ -21,7 +21,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
 import org.junit.jupiter.api.AfterEach;
 
-/** What tests of failing sagas share. The id also names the definition, so that tests leave each other alone. */
+/** What tests of failing sagas share. The ID also names the definition, so that tests leave each other alone. */
 abstract class StuckSagas {
     static final Duration LONG = Duration.ofMinutes(1);
     static final KeyGuarantee DAY = KeyGuarantee.repeatsAnswers(Duration.ofDays(1));

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Set;
 
 /**
- * The processes that have closed as planned while they repeated a confirm or cancel. That call locks the row of its
- * branch, so the process cannot remove itself from {@code BranchNotes.runners}. The next repeat does that for it.
+ * The processes that have closed as planned while they retried a confirm or cancel. That call locks the row of its
+ * branch, so the process cannot remove itself from {@code BranchNotes.runners}. The next retry does that for it.
  *
  * <p>If the table is missing, a confirm or cancel that still runs at a shutdown counts as a crash of its process.
  *

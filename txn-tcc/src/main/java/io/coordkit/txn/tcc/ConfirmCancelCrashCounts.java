@@ -32,9 +32,9 @@ import org.slf4j.LoggerFactory;
 /**
  * Counts the retries of confirms and cancels that fail, and stores the counts of a {@link CrashCounter} for them.
  *
- * <p>Before a retry runs, the process commits its id to the branch's notes. It removes the id if the retry returns
- * without ending the branch. The ids of {@link ClosedProcesses} are removed by the next retry. With too many other
- * ids, the branch is stopped. If one of these calls returns after all, it continues. Thread-safe.
+ * <p>Before a retry runs, the process commits its ID to the branch's notes. It removes the ID if the retry returns
+ * without ending the branch. The IDs of {@link ClosedProcesses} are removed by the next retry. With too many other
+ * IDs, the branch is stopped. If one of these calls returns after all, it continues. Thread-safe.
  */
 final class ConfirmCancelCrashCounts implements CrashCounter.Counts<BranchCall> {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
@@ -117,8 +117,8 @@ final class ConfirmCancelCrashCounts implements CrashCounter.Counts<BranchCall> 
     }
 
     /**
-     * An outside call does not lock its row, so the id is also removed at once. That resumes a branch which was stopped
-     * because its call hung in several processes.
+     * An external call does not lock its row, so the ID is also removed at once. That resumes a branch which was
+     * stopped because its call hung in several processes.
      */
     @Override
     public void closed(List<BranchCall> calls) {

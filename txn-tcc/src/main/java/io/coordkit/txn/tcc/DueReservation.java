@@ -19,7 +19,7 @@ record DueReservation(Reservation reservation, String sentName) {
 
     /**
      * Returns the call that confirms or cancels the reservation. Its epoch is at least that of the try, because the
-     * guard refuses lower epochs. It counts as a repeat, because the coordinator may have made it before.
+     * guard refuses lower epochs. It counts as a retry, because the coordinator may have made it before.
      */
     BranchCall ending(Operation operation, long epoch, String reason) {
         TxnOrigin tried = reservation.origin();

@@ -175,7 +175,7 @@ final class ExternalCalls<Q, R> {
         }
     }
 
-    /** If the row was deleted during an outside call, that call was later than anybody can check. */
+    /** If the row was deleted during an external call, that call was later than anybody can check. */
     private ExternalCallRow requireRow(BranchCall call, SqlExecutor.Work<Optional<ExternalCallRow>> work) {
         return row(call, work).orElseThrow(() -> attention(call, new BranchNotes()));
     }

@@ -25,7 +25,7 @@ import java.sql.SQLException;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** Runs each call in one local transaction with its {@link TccGuard}, and repeats it after a deadlock. Thread-safe. */
+/** Runs each call in one local transaction with its {@link TccGuard}, and retries it after a deadlock. Thread-safe. */
 final class GuardedBranches implements ParticipantBranches {
     private final String name;
     private final ParticipantEntry entry;

@@ -28,32 +28,33 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A participant of TCC transactions, with a guard that recognises repeated and late calls. The guard uses the table
+ * A participant of TCC transactions, with a guard that recognises duplicate and late calls. The guard uses the table
  * {@code coordkit_tcc_guard} in the participant's own PostgreSQL, MySQL, MariaDB or H2 database. The table is created
  * if it does not exist. It is written in the same local transaction as the data of the business logic.
  *
  * <p><b>Promised:</b> each operation takes effect at most once, however often and in whatever order its calls arrive. A
- * repeated call gets the same answer as the first.
+ * duplicate call gets the same answer as the first.
  *
  * <ul>
- *   <li>A cancel without a try succeeds and changes nothing. A try that comes after such a cancel is refused.
+ *   <li>A cancel without a try (an empty rollback) succeeds and changes nothing. A try that comes after such a cancel
+ *       (suspension) is refused.
  *   <li>A confirm without a try is refused, unless its transaction is older than the retention. Calls with another
  *       payload for the same branch are refused. So are calls of a coordinator whose transaction was taken over.
- *   <li>If the database rolls a call back after a deadlock or a lock timeout, the participant repeats the call for up
- *       to 10 s. Such repeated calls run one at a time. If this takes longer than the coordinator waits (5 s by
+ *   <li>If the database rolls a call back after a deadlock or a lock timeout, the participant retries the call for up
+ *       to 10 s. Such retried calls run one at a time. If this takes longer than the coordinator waits (5 s by
  *       default), the coordinator calls again.
  *   <li>If a reservation is neither confirmed nor cancelled within its TTL, the participant asks the transaction log
  *       for the outcome. It then confirms or cancels the reservation as the log says. It never decides by itself.
  *   <li>A confirm or cancel may crash its process each time that it runs. After at most five such crashes, the
- *       participant stops repeating it, and waits for an operator; see {@link #admin}.
+ *       participant stops retrying it, and waits for an operator; see {@link #admin}.
  * </ul>
  *
  * <p><b>Not promised:</b> if no coordinator confirms or cancels a reservation, it stays open until the transaction log
  * answers. The guard's rows of ended branches are deleted after the {@link GuardedParticipantBuilder#retention}. After
- * that, a repeated try or cancel is taken for a new one, and a repeated confirm succeeds without effect.
+ * that, a duplicate try or cancel is taken for a new one, and a duplicate confirm succeeds without effect.
  *
  * <p>A statement of the business logic is cancelled if it takes one minute. If the data source has a
- * time limit of its own, that limit applies instead. For servers, this is {@code socketTimeout} in the URL.
+ * timeout of its own, that limit applies instead. For servers, this is {@code socketTimeout} in the URL.
  *
  * <p>Business logic runs on the participant's own daemon threads, which exist only while there is work. Thread-safe.
  */
@@ -75,7 +76,7 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
     /**
      * Returns a builder for a participant with a typed request and result. The participant has the name of its type.
      *
-     * @param dataSource a pool, which the application and other parts may share; see {@code
+     * @param dataSource a pool, which the application and other components may share; see {@code
      *     docs/production/pools.md}
      */
     public static <Q, R> GuardedParticipantBuilder<Q> on(
@@ -104,15 +105,15 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
     }
 
     /**
-     * Returns a builder for a participant that calls an outside service, such as a payment provider. The participant has
-     * the name of its type. It uses the table {@code coordkit_tcc_outside} in place of the guard table.
+     * Returns a builder for a participant that calls an external service, such as a payment provider. The participant
+     * has the name of its type. It uses the table {@code coordkit_tcc_outside} in place of the guard table.
      *
      * <p>Before the participant sends a try to the service, it records in its table that it will do so. So if an answer
      * is lost or a process dies, the reservation is still confirmed or cancelled. Steps may run more than once, and
      * take effect once only because the service recognises their keys. If the service may have forgotten a key, the
      * branch refuses all calls until an operator has checked it. See {@code docs/guides/outside-calls.md}.
      *
-     * @param dataSource a pool; no connection is held during an outside call
+     * @param dataSource a pool; no connection is held during an external call
      * @param guarantee what the service guarantees. Use the same kind in all processes of the participant
      */
     public static <Q, R> GuardedParticipantBuilder<Q> outside(
@@ -124,7 +125,7 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
     }
 
     /**
-     * Returns a builder for a participant that calls an outside service.
+     * Returns a builder for a participant that calls an external service.
      *
      * @deprecated Pass a {@link KeyGuarantee}.
      */
@@ -188,7 +189,7 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
         return branches.reservations(limit);
     }
 
-    /** Lets operators see, stop and settle the branches of this participant, in all its processes. */
+    /** Lets operators see, stop and resolve the branches of this participant, in all its processes. */
     public BranchAdmin admin() {
         return branches.admin();
     }
@@ -198,7 +199,7 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
      * closed.
      *
      * @param schema see {@link GuardedParticipantBuilder#schema}; null for the default
-     * @return one admin for usual participants, and one for those that call outside services, if their tables exist
+     * @return one admin for usual participants, and one for those that call external services, if their tables exist
      */
     public static List<BranchAdmin> openAdmins(DataSource dataSource, @Nullable String schema) {
         return SqlBranchAdmin.open(dataSource, Optional.ofNullable(schema), GuardedParticipant.class);
@@ -210,7 +211,10 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
         return List.of(admin());
     }
 
-    /** Internal: lets a framework end the calls of all its parts together. Applications should not call this method. */
+    /**
+     * Internal: lets a framework end the calls of all its components together. Applications should not call this
+     * method.
+     */
     @Override
     public WorkGate gate() {
         return entry.gate();
@@ -218,7 +222,7 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
 
     /**
      * Accepts no more calls, and waits up to 5 s for the running and waiting ones. A call that takes longer is rolled back,
-     * and its caller repeats it. Idempotent.
+     * and its caller retries it. Idempotent.
      */
     @Override
     public void close() {

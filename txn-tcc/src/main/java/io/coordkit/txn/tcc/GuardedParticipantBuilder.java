@@ -33,12 +33,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Builds a {@link GuardedParticipant}, which recognises repeated and late calls. Before {@link #open}, call
+ * Builds a {@link GuardedParticipant}, which recognises duplicate and late calls. Before {@link #open}, call
  * {@link #asks} for each transaction log whose transactions the participant takes part in, or call {@link #asksNobody}.
  * Not thread-safe.
  *
  * <p>By default, the participant has the name of its type, or else {@code participant}. It has 8 threads, and takes
- * no locks. It asks the log about reservations that are still open after 10 s, and recognises repeated calls for 8 days.
+ * no locks. It asks the log about reservations that are still open after 10 s, and recognises duplicate calls for 8
+ * days.
  *
  * @param <P> the type of the payload
  */
@@ -88,8 +89,8 @@ public final class GuardedParticipantBuilder<P> {
 
     /**
      * Sets how many calls run at the same time, at most. Further calls wait, and a try that waits too long is refused
-     * as busy. By default, up to 8 calls run. There may be fewer, because all parts of Coordkit share a limited number
-     * of the pool's connections; see {@code docs/production/pools.md}.
+     * as busy. By default, up to 8 calls run. There may be fewer, because all components of Coordkit share a limited
+     * number of the pool's connections; see {@code docs/production/pools.md}.
      *
      * @param newThreads 1 or greater
      */
@@ -110,9 +111,9 @@ public final class GuardedParticipantBuilder<P> {
     }
 
     /**
-     * Sets how long the guard keeps the rows of ended branches, by which it recognises repeated calls. Set a longer
+     * Sets how long the guard keeps the rows of ended branches, by which it recognises duplicate calls. Set a longer
      * time than the retention of all coordinators. Otherwise, the guard may forget a transaction that the log still
-     * knows as committed. If the transaction then runs again with the same global id (gid), this participant does its
+     * knows as committed. If the transaction then runs again with the same global ID (gid), this participant does its
      * work twice.
      *
      * @param newRetention 1 minute or longer
@@ -153,10 +154,10 @@ public final class GuardedParticipantBuilder<P> {
      * cancel run without locks.
      *
      * <p>If a lock stays busy, the try is refused with the business code {@code busy}. If the store of the locks does
-     * not answer, the try fails, and the coordinator repeats it.
+     * not answer, the try fails, and the coordinator retries it.
      *
-     * <p>The answer to a successful try may be lost. The repeated try then needs the locks again, and is refused if
-     * they stay busy. The reservation of the first try is then cancelled. A repeat needs no locks while the first try
+     * <p>The answer to a successful try may be lost. The retried try then needs the locks again, and is refused if
+     * they stay busy. The reservation of the first try is then cancelled. A retry needs no locks while the first try
      * is still running.
      *
      * <p>For each of the participant's {@link #threads}, four tries can wait for locks. Further tries wait in a queue
@@ -166,7 +167,7 @@ public final class GuardedParticipantBuilder<P> {
      * @param wait how long a try waits for all its locks; zero to 366 days
      * @param names returns the names of the locks for a request, or none. It may throw a
      *     {@link io.coordkit.txn.RefusedException}
-     * @throws ConfigurationException if the participant calls an outside service
+     * @throws ConfigurationException if the participant calls an external service
      */
     public GuardedParticipantBuilder<P> locking(
             LockClient client, Duration wait, Function<? super P, ? extends Collection<String>> names) {
@@ -182,7 +183,7 @@ public final class GuardedParticipantBuilder<P> {
      * Opens the participant, and connects to its database at once.
      *
      * @throws ConfigurationException if neither {@link #asks} nor {@link #asksNobody} was called, or both were. Also if
-     *     the database is not supported, refuses the table, or could lose acknowledged commits (H2 without
+     *     the database is not supported, rejects the table, or could lose acknowledged commits (H2 without
      *     {@code WRITE_DELAY=0}, or PostgreSQL with {@code synchronous_commit} off)
      * @throws BackendUnreachableException if the database does not answer
      */

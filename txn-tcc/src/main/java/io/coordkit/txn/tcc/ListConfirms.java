@@ -22,11 +22,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs the transaction of {@link TccListSteps#onConfirmList}. It is never repeated, and counts as no attempt.
+ * Runs the transaction of {@link TccListSteps#onConfirmList}. It is never retried, and counts as no attempt.
  *
  * <p>A list locks many rows, so it yields to single calls. On PostgreSQL, it stops waiting for a row before the server
  * looks for deadlocks. MySQL and MariaDB always end a deadlock by rolling back the smaller transaction. So no list begins
- * while a call is being repeated for that reason. Thread-safe.
+ * while a call is being retried for that reason. Thread-safe.
  */
 final class ListConfirms implements SharedConfirms {
     private static final Duration LOCK_WAIT = Duration.ofMillis(250);

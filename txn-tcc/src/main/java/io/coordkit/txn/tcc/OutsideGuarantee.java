@@ -4,7 +4,7 @@ import io.coordkit.saga.KeyGuarantee;
 import java.time.Duration;
 
 /**
- * What an outside service guarantees about its idempotency keys, and for how long. Immutable.
+ * What an external service guarantees about its idempotency keys, and for how long. Immutable.
  *
  * @deprecated Use {@link KeyGuarantee}, which has the same methods and also serves sagas.
  */

@@ -15,11 +15,14 @@ interface ParticipantBranches extends AutoCloseable {
      *
      * @param holds the locks around a try; null if there are none
      * @return the vote. For a try that has succeeded, also its stored result
-     * @throws io.coordkit.txn.TxnException if the call has failed, and must be repeated
+     * @throws io.coordkit.txn.TxnException if the call has failed, and must be retried
      */
     TryReply answer(BranchCall call, @Nullable MultiHold holds);
 
-    /** Whether the repeats of this running call must no longer wait for it; see {@code InFlightExternalCalls}. May block. */
+    /**
+     * Whether the retries of this running call must no longer wait for it; see {@code InFlightExternalCalls}. May
+     * block.
+     */
     default boolean isOvertaken(BranchCall call) {
         return false;
     }
@@ -41,7 +44,7 @@ interface ParticipantBranches extends AutoCloseable {
         /** Connects to the database, and starts to ask for the outcomes of reservations. */
         ParticipantBranches open(ParticipantRuntime runtime);
 
-        /** Whether the steps run in a local transaction, and not as calls to an outside service. */
+        /** Whether the steps run in a local transaction, and not as calls to an external service. */
         default boolean runsInTransaction() {
             return true;
         }

@@ -12,8 +12,8 @@ import java.util.Optional;
 /**
  * The settings and threads of one participant; see {@link GuardedParticipantBuilder}.
  *
- * @param homes the endpoints for inquiries, by the name of the log; empty if the participant asks none
- * @param stores shared by all participants of one kit or Spring application
+ * @param homes the endpoints for outcome queries, by the name of the log; empty if the participant asks none
+ * @param stores shared by all participants of one Coordkit instance or Spring application
  */
 record ParticipantRuntime(
         String name,

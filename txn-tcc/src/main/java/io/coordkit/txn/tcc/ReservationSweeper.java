@@ -38,11 +38,12 @@ import org.slf4j.LoggerFactory;
  * Then confirms or cancels them as the log says.
  *
  * <p>A reservation never ends only because its TTL is over. If the log does not answer, the reservation stays, and the
- * inquiry is repeated after longer and longer waits. The longest wait is the TTL, but at least 1 s and at most 10 s.
+ * outcome query is retried after longer and longer waits. The longest wait is the TTL, but at least 1 s and at most 10
+ * s.
  *
  * <p>The participants of one application share one poll of their table. Only those with due reservations read further.
  *
- * <p>Several processes can use the same table. Each inquiry is then made by only one of them. Thread-safe.
+ * <p>Several processes can use the same table. Each outcome query is then made by only one of them. Thread-safe.
  */
 final class ReservationSweeper {
     private static final Logger logger = LoggerFactory.getLogger(ReservationSweeper.class);
@@ -73,7 +74,7 @@ final class ReservationSweeper {
     private final Set<String> inDoubt = new HashSet<>();
 
     /**
-     * @param homes the endpoints for inquiries, by the name of the log
+     * @param homes the endpoints for outcome queries, by the name of the log
      * @param end begins a confirm or a cancel
      */
     ReservationSweeper(
@@ -184,7 +185,10 @@ final class ReservationSweeper {
         }
     }
 
-    /** Makes one inquiry. Catches failures such as lock timeouts, so that the other reservations are still checked. */
+    /**
+     * Makes one outcome query. Catches failures such as lock timeouts, so that the other reservations are still
+     * checked.
+     */
     private void inquireAlone(DueReservation due) {
         Reservation reservation = due.reservation();
         try {

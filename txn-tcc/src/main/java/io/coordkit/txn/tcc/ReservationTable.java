@@ -127,8 +127,8 @@ final class ReservationTable {
     }
 
     /**
-     * Postpones the next inquiry about a reservation, so that no other process asks at the same time. Call this in a
-     * database transaction.
+     * Postpones the next outcome query about a reservation, so that no other process asks at the same time. Call this
+     * in a database transaction.
      *
      * @return false if another process has just postponed it and will ask, if its row is locked, or if the reservation
      *     has ended

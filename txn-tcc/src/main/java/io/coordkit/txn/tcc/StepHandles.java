@@ -66,7 +66,7 @@ final class StepHandles {
 
     /**
      * A handle runs its actions only in its own {@code commit} and {@code rollback}. So these are called when the
-     * transaction has ended, and then leave the connection alone. Before that, the connection refuses them.
+     * transaction has ended, and then leave the connection alone. Before that, the connection rejects them.
      */
     private static final class StepTransaction extends DelegatingTransactionHandler {
         private volatile boolean ended;

@@ -30,7 +30,7 @@ import java.util.Map;
  * {@link Tcc#admin}.
  *
  * <p><b>How it works.</b> The coordinator calls the try of all branches in parallel. Then it inserts the decision into
- * the log, with all branches and payloads, unless the transaction's global id (gid) is already decided. This takes one
+ * the log, with all branches and payloads, unless the transaction's global ID (gid) is already decided. This takes one
  * forced write to disk, and then the caller gets the outcome. Confirms and cancels follow in the background,
  * independently for each branch. If the log does not answer, the outcome is {@link Outcome.Unknown}. The coordinator
  * then asks the log in the background until it knows the decision.
@@ -41,7 +41,7 @@ import java.util.Map;
  *
  * <p>Sources: Mohan, Lindsay and Obermarck, "Transaction Management in the R* Distributed Database Management System",
  * 1986, for presumed abort; Gray and Lamport, "Consensus on Transaction Commit", 2006, for a decision by a single
- * insert; Lampson and Sturgis, "Crash Recovery in a Distributed Data Storage System", 1979, for repeating idempotent
+ * insert; Lampson and Sturgis, "Crash Recovery in a Distributed Data Storage System", 1979, for retrying idempotent
  * operations.
  *
  * <h2>Several logs</h2>

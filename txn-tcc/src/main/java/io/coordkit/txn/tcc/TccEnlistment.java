@@ -67,7 +67,7 @@ final class TccEnlistment implements TccTransaction {
     @Override
     public <Q, R> R call(ParticipantType<Q, R> participant, Q request) {
         return inTurn(() -> {
-            var unusedNumber = branches.next(); // refuses a call after the body, which must not fail the run
+            var unusedNumber = branches.next(); // rejects a call after the body, which must not fail the run
             return tryNow(participant, request);
         });
     }

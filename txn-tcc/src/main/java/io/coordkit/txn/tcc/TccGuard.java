@@ -60,7 +60,7 @@ import org.jspecify.annotations.Nullable;
  * back. To recognise late tries, a cancel without a try also writes a row. A refusal rolls back the local transaction,
  * including the counter.
  *
- * <p>If the try returns a result, the last statement stores it in the row. Repeated tries, the confirm and the cancel
+ * <p>If the try returns a result, the last statement stores it in the row. Duplicate tries, the confirm and the cancel
  * read it from there. It stays until the row is deleted.
  *
  * <p>A branch is in doubt if a stored procedure has committed in the middle of an operation. The operation may then be
@@ -284,7 +284,7 @@ final class TccGuard<Q, R> {
 
     /**
      * Runs the business logic of a confirm or cancel. If the logic refuses, this counts as a failure, and the call is
-     * repeated.
+     * retried.
      */
     private void mustNotRefuse(
             LocalTransaction local, BranchCall call, TccSteps.End<Q, R> step, Optional<Payload> stored)

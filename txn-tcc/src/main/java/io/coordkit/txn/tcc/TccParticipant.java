@@ -19,14 +19,14 @@ public interface TccParticipant<P> {
      * Checks the request, and reserves what it needs.
      *
      * @throws RefusedException if the business refuses; the transaction is then aborted. After any other exception, the
-     *     try is repeated until the transaction's deadline
+     *     try is retried until the transaction's deadline
      * @throws SQLException as the database reports it
      */
     void onTry(Handle handle, BranchCall call, P payload) throws SQLException;
 
     /**
      * Uses the reservation. Runs only after {@link #onTry} has succeeded. Must succeed in the end, because it is
-     * repeated until it does.
+     * retried until it does.
      *
      * @throws SQLException as the database reports it
      */
@@ -34,7 +34,7 @@ public interface TccParticipant<P> {
 
     /**
      * Gives the reservation back. Runs only after {@link #onTry} has succeeded, so there is always a reservation. Must
-     * succeed in the end, because it is repeated until it does.
+     * succeed in the end, because it is retried until it does.
      *
      * @throws SQLException as the database reports it
      */

@@ -14,7 +14,7 @@ import io.coordkit.txn.tcc.internal.table.TccGuardRow.State;
 import java.sql.SQLException;
 
 /**
- * The guard has refused the result that an operator gave for a try in doubt. The call's transaction must roll back.
+ * The guard has rejected the result that an operator gave for a try in doubt. The call's transaction must roll back.
  * Another transaction then stops the branch at its try again.
  */
 final class UnusableResultException extends RuntimeException {
@@ -37,7 +37,7 @@ final class UnusableResultException extends RuntimeException {
         if (branch != null && branch.stored() == State.TRIED && branch.notes().revision == revision) {
             BranchNotes notes = branch.notes();
             notes.isUnchecked = false;
-            notes.decision = State.TRIED; // so the call to settle is the try
+            notes.decision = State.TRIED; // so the call to resolve is the try
             notes.lastError = refusal;
             notes.stopFor(Stop.UNUSABLE_RESULT);
             table.removeResult(sql, key);

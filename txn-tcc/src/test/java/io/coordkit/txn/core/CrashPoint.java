@@ -16,8 +16,8 @@ import java.util.stream.Stream;
 
 /**
  * A point at which something can die. All points are derived from the tested code: each operation of a participant,
- * each method of a log and of an inquiry endpoint, and each kind of change in a log in files. So new code adds points,
- * and the test fails until a scenario passes them.
+ * each method of a log and of an outcome query endpoint, and each kind of change in a log in files. So new code adds
+ * points, and the test fails until a scenario passes them.
  *
  * @param what the operation
  * @param moment the progress of the operation

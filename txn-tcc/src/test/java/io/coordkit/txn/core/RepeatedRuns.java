@@ -41,7 +41,7 @@ import java.util.stream.Stream;
 /**
  * Runs one gid three times, on two logs that have the same name. A seed chooses the log, the participants, the order
  * and the requests of each run. The first run may die before its decision, and the later ones die at the given point.
- * The seed does not fix the timing of threads. Uses only classes that the third release has.
+ * The seed does not fix the timing of threads. Uses only classes that release 3 has.
  */
 final class RepeatedRuns implements AutoCloseable {
     static final String WRONG_EFFECTS = "the effects differ from the committed branches";
@@ -95,7 +95,7 @@ final class RepeatedRuns implements AutoCloseable {
         return process.passes(CrashPoint.what(operation), moment) && fatal.victim() != Victim.COORDINATOR;
     }
 
-    /** Each log refuses the inquiries about the other one. */
+    /** Each log rejects the outcome queries about the other one. */
     private CompletionStage<InquiryReply> ask(Inquiry inquiry) {
         if (!logsAnswer) {
             return CompletableFuture.completedStage(new InquiryReply.Undecided());

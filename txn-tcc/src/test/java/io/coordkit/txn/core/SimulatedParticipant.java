@@ -231,7 +231,7 @@ final class SimulatedParticipant implements BranchEndpoint {
                 .list());
     }
 
-    /** The branch id and the request of each effect of this operation, and the result of its try. */
+    /** The branch ID and the request of each effect of this operation, and the result of its try. */
     List<Effect> effects(Operation operation) {
         return jdbi.withHandle(handle -> handle.select(
                         "SELECT work, result FROM effects WHERE participant = ? AND operation = ?",

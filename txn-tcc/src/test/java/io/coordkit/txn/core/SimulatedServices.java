@@ -32,7 +32,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The participants of a shop, on H2. Stock and voucher share a guard table. The wallet has another name for itself than
- * coordinators use. The ledger has one database for each request. The card calls an outside service.
+ * coordinators use. The ledger has one database for each request. The card calls an external service.
  */
 final class SimulatedServices implements AutoCloseable {
     static final List<String> NAMES = List.of("stock", "voucher", "wallet", "ledger", "card");
@@ -43,7 +43,7 @@ final class SimulatedServices implements AutoCloseable {
     private final GuardedParticipant card;
     private final AtomicInteger cardCalls = new AtomicInteger();
 
-    /** The outside service, which carries out each key once. */
+    /** The external service, which carries out each key once. */
     private final Map<String, Map.Entry<Operation, Effect>> provider = new ConcurrentHashMap<>();
 
     SimulatedServices(InquiryEndpoint logs, BiPredicate<Operation, Moment> dies) {

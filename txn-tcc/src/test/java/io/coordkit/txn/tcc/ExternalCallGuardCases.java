@@ -20,7 +20,7 @@ import org.jdbi.v3.core.Jdbi;
 import org.jdbi.v3.core.transaction.TransactionIsolationLevel;
 import org.jspecify.annotations.Nullable;
 
-/** The rules of all participants, for one that calls an outside service. */
+/** The rules of all participants, for one that calls an external service. */
 abstract class ExternalCallGuardCases extends ParticipantContract {
     private final Service service = new Service();
     private final boolean remembersCancels;

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 class HotRowsTest {
     private static final int CLIENTS = 16;
     private static final int CALLS = TestSize.of(300, 2_000);
-    /** How long the participant repeats a call that deadlocks. */
+    /** How long the participant retries a call that deadlocks. */
     private static final Duration RETRY_TIME = Duration.ofSeconds(10);
 
     /** How often each gid was run. */
@@ -90,7 +90,7 @@ class HotRowsTest {
     }
 
     /**
-     * Calls the participant like a coordinator, which repeats a call after the participant was busy. The participant
+     * Calls the participant like a coordinator, which retries a call after the participant was busy. The participant
      * may only give up after 10 s of contention. That happens on a very slow machine.
      */
     private static BranchReply reply(GuardedParticipant guarded, BranchCall call) throws Exception {

@@ -39,7 +39,7 @@ class KeySaltTest {
 
     private final HikariDataSource pool = OutsideDatabase.open(OutsideDatabase.h2(), 4);
 
-    /** Loses its answer, so that each participant repeats the try. */
+    /** Loses its answer, so that each participant retries the try. */
     private record Provider(CompletableFuture<String> key) implements OutsideSteps<String, Void> {
         @Override
         public @Nullable Void onTry(OutsideCall call, String price) throws IOException {

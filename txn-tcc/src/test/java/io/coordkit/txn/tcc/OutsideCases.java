@@ -7,7 +7,7 @@ import io.coordkit.txn.spi.InquiryEndpoint;
 import java.time.Duration;
 import javax.sql.DataSource;
 
-/** The rules about outside calls, on one kind of database. */
+/** The rules about external calls, on one kind of database. */
 abstract class OutsideCases extends OutsideContract {
     abstract DataSource database();
 

@@ -148,7 +148,7 @@ final class OutsideCrash {
         });
     }
 
-    /** The id of the first coordinator in the log. */
+    /** The ID of the first coordinator in the log. */
     String coordinator() {
         return coordinator;
     }

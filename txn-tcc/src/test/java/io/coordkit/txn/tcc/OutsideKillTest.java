@@ -28,8 +28,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * A real process with a coordinator and its participants gets kill -9. At that moment, it has a payment at each outside
- * call: one whose request is still under way, and one whose answer is. The requests arrive after the recovery.
+ * A real process with a coordinator and its participants gets kill -9. At that moment, it has a payment at each
+ * external call: one whose request is still under way, and one whose answer is. The requests arrive after the recovery.
  */
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class OutsideKillTest {

@@ -40,7 +40,7 @@ import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** What a participant with outside calls does beyond its contracts. Its pool has a single connection. */
+/** What a participant with external calls does beyond its contracts. Its pool has a single connection. */
 class OutsideParticipantTest {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final Duration MEMORY = Duration.ofDays(1);

@@ -19,7 +19,7 @@ import javax.sql.DataSource;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Test;
 
-/** A process closes while its repeated confirm holds the guard's row, and so cannot change the notes in that row. */
+/** A process closes while its retried confirm holds the guard's row, and so cannot change the notes in that row. */
 @CoordkitServers
 class PlannedClosesTest {
     private static final Duration LONG = Duration.ofMinutes(1);

@@ -39,7 +39,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The races and limits of settling an outside call. The tests of coordctl follow the printed advice. */
+/** The races and limits of resolving an external call. The tests of coordctl follow the printed advice. */
 class SettlingTest {
     private static final Duration LONG = Duration.ofMinutes(1);
     private static final String ID = "shop/order/1";
@@ -71,7 +71,7 @@ class SettlingTest {
         return BranchCalls.begin(participant, "shop/order", operation, 2).join();
     }
 
-    /** Beside a hanging call, a repeat fails as busy if it takes 2 s. It is then sent again, as by a coordinator. */
+    /** Beside a hanging call, a retry fails as busy if it takes 2 s. It is then sent again, as by a coordinator. */
     private String overtake(Operation operation) {
         AtomicReference<String> answer = new AtomicReference<>("failed");
         AtomicInteger attempt = new AtomicInteger(2);
@@ -264,7 +264,7 @@ class SettlingTest {
         assertThat(service.payments()).isOne();
     }
 
-    /** All calls after an inquiry are equal, as those of this test are. */
+    /** All calls after an outcome query are equal, as those of this test are. */
     @Test
     void aHangingCall_staysOvertaken_afterAnEqualCallHasFailed() {
         send(TRY);

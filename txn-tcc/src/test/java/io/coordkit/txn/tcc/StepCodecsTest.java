@@ -118,7 +118,7 @@ class StepCodecsTest {
         }
     }
 
-    /** Reads every text, but refuses it as a new value. */
+    /** Reads every text, but rejects it as a new value. */
     private static final class OnlyStored implements Codec<String>, ExactReader<String> {
         @Override
         public byte[] write(String text) {

@@ -103,7 +103,7 @@ class TryLocksTest {
                 .toCompletableFuture();
     }
 
-    /** Repeats a failed try, as a coordinator does. On a slow machine, the store may miss a short wait. */
+    /** Retries a failed try, as a coordinator does. On a slow machine, the store may miss a short wait. */
     private CompletableFuture<BranchReply> tryUntilAnswered(GuardedParticipant stock, String request) {
         CompletableFuture<BranchReply> reply = new CompletableFuture<>();
         Patiently.await(

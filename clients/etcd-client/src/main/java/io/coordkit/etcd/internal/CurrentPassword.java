@@ -10,7 +10,7 @@ import io.grpc.ForwardingClientCall.SimpleForwardingClientCall;
 import io.grpc.MethodDescriptor;
 
 /**
- * Puts the current password into each login. jetcd logs in again when etcd refuses its token, which happens when the
+ * Puts the current password into each login. jetcd logs in again when etcd rejects its token, which happens when the
  * token has expired or the password was changed. But jetcd only knows the password with which it was built.
  */
 final class CurrentPassword implements ClientInterceptor {

@@ -26,7 +26,7 @@ import java.util.function.Function;
 import javax.net.ssl.SSLException;
 
 /**
- * Opens a jetcd client with short time limits and regular checks of the connection. It reads the settings {@code ca},
+ * Opens a jetcd client with short timeouts and regular checks of the connection. It reads the settings {@code ca},
  * {@code keystore}, {@code keystore-password}, {@code user}, {@code password} and {@code password-file}.
  */
 public final class EtcdConnection {

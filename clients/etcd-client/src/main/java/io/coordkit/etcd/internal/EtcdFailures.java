@@ -80,7 +80,7 @@ public final class EtcdFailures {
         return code(root(failure)) == Status.Code.DEADLINE_EXCEEDED;
     }
 
-    /** Returns whether etcd has refused a plain read, which means a wrong account or missing rights. */
+    /** Returns whether etcd has rejected a plain read, which means a wrong account or missing rights. */
     public static boolean isAccountRefused(Throwable failure) {
         return switch (code(root(failure))) {
             case INVALID_ARGUMENT, FAILED_PRECONDITION, PERMISSION_DENIED, UNAUTHENTICATED -> true;
@@ -88,7 +88,7 @@ public final class EtcdFailures {
         };
     }
 
-    /** Returns whether etcd has refused the call, so that repeating it would not help. */
+    /** Returns whether etcd has rejected the call, so that retrying it would not help. */
     public static boolean isRefusal(Throwable failure) {
         return switch (code(root(failure))) {
             case UNAUTHENTICATED, PERMISSION_DENIED, INVALID_ARGUMENT, FAILED_PRECONDITION, RESOURCE_EXHAUSTED -> true;
@@ -96,7 +96,9 @@ public final class EtcdFailures {
         };
     }
 
-    /** Returns whether etcd has refused a transaction because of {@code --max-txn-ops} or {@code --max-request-bytes}. */
+    /**
+     * Returns whether etcd has rejected a transaction because of {@code --max-txn-ops} or {@code --max-request-bytes}.
+     */
     public static boolean isTooLarge(Throwable failure) {
         String text = String.valueOf(root(failure).getMessage());
         return isRefusal(failure)

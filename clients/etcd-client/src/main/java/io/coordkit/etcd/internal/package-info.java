@@ -1,5 +1,5 @@
 /**
- * The only code that opens a connection to etcd, for locks and for ids. Applications should not use these classes,
+ * The only code that opens a connection to etcd, for locks and for IDs. Applications should not use these classes,
  * because they may change with every version.
  */
 @NullMarked

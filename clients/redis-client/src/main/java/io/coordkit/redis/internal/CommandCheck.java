@@ -42,7 +42,8 @@ public final class CommandCheck {
     }
 
     /**
-     * Returns the commands that Redis refuses. The script runs by its text and by its digest, because modules need both.
+     * Returns the commands that Redis rejects. The script runs by its text and by its digest, because modules need
+     * both.
      *
      * @param key a key that the calls in {@link ScriptCommand} do not change
      */
@@ -73,7 +74,7 @@ public final class CommandCheck {
     }
 
     /**
-     * Returns the reason to refuse the start, if no use of the module can work. If some uses can, it only logs. For
+     * Returns the reason to fail at startup, if no use of the module can work. If some uses can, it only logs. For
      * example, operators inspect locks with an account that may not write at all.
      */
     public Optional<String> judge(Set<ScriptCommand> refused) {

@@ -17,7 +17,7 @@ public interface RedisClientProvider {
     /**
      * Connects to Redis. The connection uses only daemon threads, so that a program can end without closing it.
      *
-     * @throws io.coordkit.BackendUnreachableException if Redis does not answer, or refuses the login. The message is
+     * @throws io.coordkit.BackendUnreachableException if Redis does not answer, or rejects the login. The message is
      *     the reason in one short line
      */
     RedisConnection open(RedisAddress address, ConnectionOptions options);

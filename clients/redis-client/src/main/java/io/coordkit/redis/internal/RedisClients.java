@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Opens connections to Redis by URI, through a client library that is on the class path. */
 public final class RedisClients {
-    /** The library that the first release uses. It has priority, so that upgraded programs keep it. */
+    /** The library that release 1 uses. It has priority, so that upgraded programs keep it. */
     private static final String FIRST = "redisson";
 
     private static final String MISSING = "No client library for Redis is on the class path. Add the dependency"
@@ -29,7 +29,7 @@ public final class RedisClients {
      * Connects to Redis.
      *
      * @throws ConfigurationException if the client library is missing, or does not work with the other libraries
-     * @throws BackendUnreachableException if Redis does not answer, or refuses the login. The message is the reason in
+     * @throws BackendUnreachableException if Redis does not answer, or rejects the login. The message is the reason in
      *     one short line, without the address
      */
     public static RedisConnection open(RedisAddress address, ConnectionOptions options) {
@@ -54,7 +54,7 @@ public final class RedisClients {
                 .map(ServiceLoader.Provider::get);
     }
 
-    /** Returns the setting {@code client}, and refuses a library that is not on the class path. */
+    /** Returns the setting {@code client}, and rejects a library that is not on the class path. */
     public static Optional<String> chosen(Settings settings, String keyStart) {
         Setting<String> client = StoreSetting.CLIENT.after(keyStart);
         return client.find(settings)
@@ -85,7 +85,7 @@ public final class RedisClients {
     }
 
     /**
-     * Explains a refused password if the URI has the form {@code redis://word@host}. As with redis-cli, the word is
+     * Explains a rejected password if the URI has the form {@code redis://word@host}. As with redis-cli, the word is
      * then the password, but the author may have meant a user.
      */
     private static BackendUnreachableException explained(RedisAddress address, BackendUnreachableException failure) {

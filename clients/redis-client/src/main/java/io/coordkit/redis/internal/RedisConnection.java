@@ -34,7 +34,7 @@ public interface RedisConnection extends RedisAccess {
 
     /**
      * Returns what each primary reports with the command {@code INFO} about its version and its memory settings. The
-     * values are empty if the server refuses the command. The command is sent directly, because a server may refuse
+     * values are empty if the server rejects the command. The command is sent directly, because a server may reject
      * it inside scripts.
      */
     CompletionStage<List<RedisInfo>> infoOfPrimaries();

@@ -21,7 +21,7 @@ public final class RedisFailure {
 
     private RedisFailure() {}
 
-    /** Whether Redis refused the user or the password. Then every further call fails until the login is corrected. */
+    /** Whether Redis rejected the user or the password. Then every further call fails until the login is corrected. */
     public static boolean isRefusedLogin(String reason) {
         return reason.startsWith("WRONGPASS") || reason.startsWith("NOAUTH") || reason.contains("AUTH <password>");
     }
@@ -43,7 +43,7 @@ public final class RedisFailure {
 
     /**
      * Whether a replica has refused to write. This happens after a failover, on connections to the old primary. The
-     * script has then changed nothing, so it can be repeated.
+     * script has then changed nothing, so it can be retried.
      */
     public static boolean isFromReplica(Throwable failure) {
         return Causes.chain(failure).anyMatch(cause -> REFUSED_WRITE.matcher(String.valueOf(cause.getMessage())).find());

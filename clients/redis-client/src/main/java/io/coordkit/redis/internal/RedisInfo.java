@@ -73,7 +73,7 @@ public record RedisInfo(Map<String, String> fields) {
     }
 
     /**
-     * Refuses a server that is older than 6.2.
+     * Rejects a server that is older than 6.2.
      *
      * @param server names the server in the message, for example {@code Redis}
      * @throws ConfigurationException if the server is older or does not report its version

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.stream.Collectors;
 
 /**
- * A Lua script that can be repeated safely. A call sends only the digest of the script. The full text is sent only if
+ * A Lua script that can be retried safely. A call sends only the digest of the script. The full text is sent only if
  * the server does not know the script yet. Immutable.
  */
 public final class RedisScript {

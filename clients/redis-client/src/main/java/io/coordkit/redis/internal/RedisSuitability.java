@@ -11,7 +11,7 @@ import java.util.function.Consumer;
 public final class RedisSuitability {
     private RedisSuitability() {}
 
-    /** Refuses a server that is older than 6.2, or that may evict locks although this is not allowed. */
+    /** Rejects a server that is older than 6.2, or that may evict locks although this is not allowed. */
     public static void requireForLocks(RedisInfo info, boolean evictionAllowed, Consumer<String> warnings) {
         if (!info.isComplete()) {
             warnings.accept(
@@ -33,7 +33,7 @@ public final class RedisSuitability {
         warnings.accept(danger + ". Until then, only fencing tokens protect writes");
     }
 
-    /** Refuses a server that may evict keys without a TTL. The counters of id ranges are such keys. */
+    /** Rejects a server that may evict keys without a TTL. The counters of ID ranges are such keys. */
     public static void requireForRanges(RedisInfo info, Consumer<String> warnings) {
         if (info.mayEvictPermanentKeys()) {
             throw new ConfigurationException("Redis has " + info.memory()
@@ -47,9 +47,9 @@ public final class RedisSuitability {
     }
 
     /**
-     * Refuses a server that is too old, is not independent, or may evict votes.
+     * Rejects a server that is too old, is not independent, or may evict votes.
      *
-     * @param nodeByRun the nodes that were checked before, by the id of their process. This node is added
+     * @param nodeByRun the nodes that were checked before, by the ID of their process. This node is added
      */
     public static void requireForRedlock(
             String node, RedisInfo info, Map<String, String> nodeByRun, Consumer<String> warnings) {

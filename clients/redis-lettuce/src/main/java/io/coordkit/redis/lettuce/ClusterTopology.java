@@ -33,7 +33,7 @@ final class ClusterTopology implements LettuceTopology {
     private final LazyConnection<StatefulRedisClusterPubSubConnection<String, String>> subscriptions;
     private final ClusterProbe callsProbe;
     private final ClusterProbe subscriptionsProbe;
-    /** The ids of the nodes to which a connection for subscriptions was opened. */
+    /** The IDs of the nodes to which a connection for subscriptions was opened. */
     private final Set<String> subscribedAt = ConcurrentHashMap.newKeySet();
 
     private final Throttle checks = new Throttle(AFTER_FAILURE, System::nanoTime);
@@ -95,7 +95,7 @@ final class ClusterTopology implements LettuceTopology {
     }
 
     /**
-     * Returns the number of the connection and the id of the primary that has the channel's slot. Returns an empty text
+     * Returns the number of the connection and the ID of the primary that has the channel's slot. Returns an empty text
      * if no node is known to have the slot.
      */
     @Override

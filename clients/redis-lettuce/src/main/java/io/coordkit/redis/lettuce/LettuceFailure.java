@@ -35,8 +35,8 @@ final class LettuceFailure {
     }
 
     /**
-     * Whether a failure to connect may stand for a refused login. Lettuce closes the channel after a refusal. If one of
-     * its threads is delayed at that moment, it reports only the closed channel. It has no exception type for this.
+     * Whether a failure to connect may stand for a rejected login. Lettuce closes the channel after a refusal. If one
+     * of its threads is delayed at that moment, it reports only the closed channel. It has no exception type for this.
      */
     static boolean mayHideRefusedLogin(Throwable failure) {
         String reason = reason(failure);

@@ -6,7 +6,7 @@ import io.lettuce.core.RedisClient;
 import io.lettuce.core.cluster.RedisClusterClient;
 
 /**
- * Lets locks, fences and id stores use Redis through the client library Lettuce, version 6.6 or later.
+ * Lets locks, fences and ID stores use Redis through the client library Lettuce, version 6.6 or later.
  *
  * <pre>{@code
  * RedisAccess redis = LettuceRedis.of(redisClient);

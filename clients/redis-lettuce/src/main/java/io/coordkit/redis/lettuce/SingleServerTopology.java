@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 final class SingleServerTopology implements LettuceTopology {
     private static final Duration BETWEEN_CHECKS = Duration.ofSeconds(10);
 
-    /** The address may still lead to the replica, so not every refused call opens new connections. */
+    /** The address may still lead to the replica, so not every rejected call opens new connections. */
     private static final Duration BETWEEN_REPLACEMENTS = Duration.ofMillis(500);
 
     private final RedisClient client;

@@ -2,6 +2,6 @@ package io.coordkit.id.redis;
 
 import org.junit.jupiter.api.Tag;
 
-/** Ids through Lettuce after planned failovers. */
+/** IDs through Lettuce after planned failovers. */
 @Tag("platform")
 class RedisLettuceIdsFailoverTest extends RedisIdsFailoverTest {}

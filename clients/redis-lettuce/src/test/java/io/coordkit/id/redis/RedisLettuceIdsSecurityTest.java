@@ -2,6 +2,6 @@ package io.coordkit.id.redis;
 
 import org.junit.jupiter.api.Tag;
 
-/** Ids through Lettuce with TLS and a password that changes. */
+/** IDs through Lettuce with TLS and a password that changes. */
 @Tag("platform")
 class RedisLettuceIdsSecurityTest extends RedisIdsSecurityTest {}

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
-/** Worker numbers through a Lettuce client of the caller. */
+/** Worker IDs through a Lettuce client of the caller. */
 @Tag("platform")
 class RedisLettuceWorkerContractTest extends WorkerLeaseContract {
     private static final RedisServer SERVER = Servers.shared().redis();
@@ -27,7 +27,7 @@ class RedisLettuceWorkerContractTest extends WorkerLeaseContract {
     static void connect() {
         client = RedisClient.create(SERVER.uri());
         redis = LettuceRedis.of(client);
-        // For one window after its start, every number counts as used. The uptime has whole seconds.
+        // For one window after its start, every worker ID counts as used. The uptime has whole seconds.
         Patiently.await(
                 "an uptime of 3 s",
                 Duration.ofSeconds(20),

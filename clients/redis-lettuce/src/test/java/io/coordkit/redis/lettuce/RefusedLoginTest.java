@@ -18,7 +18,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
- * Lettuce closes the channel after a refused login, and rarely reports only the effects of that. These tests cause the
+ * Lettuce closes the channel after a rejected login, and rarely reports only the effects of that. These tests cause the
  * same effects in the first channel.
  */
 @Tag("platform")

@@ -348,8 +348,8 @@ public final class ConnectionBorrower {
     }
 
     /**
-     * A write can be refused because the last user has left the connection read-only, or because its server is no longer
-     * the primary. The first case is ruled out before connections are closed.
+     * A write can be rejected because the last user has left the connection read-only, or because its server is no
+     * longer the primary. The first case is ruled out before connections are closed.
      */
     private void drop(RawConnection borrowed, SqlSession.Health health) {
         boolean isBroken = health == SqlSession.Health.BROKEN;

@@ -11,7 +11,7 @@ import java.time.Duration;
 
 /**
  * Sets what Coordkit's statements need on a connection, which may come in any state, and restores it afterwards. The
- * isolation level and the schema stay as they are: statements are repeated after serialization failures, and name their
+ * isolation level and the schema stay as they are: statements are retried after serialization failures, and name their
  * schema. Only READ UNCOMMITTED is raised for Coordkit's own statements. They would otherwise wait for the rows of open
  * transactions, or act on a decision that is rolled back. An unusual server gets the settings of its
  * {@link ServerTraits}. Not thread-safe.

@@ -18,11 +18,14 @@ import java.util.concurrent.TimeoutException;
 import javax.sql.DataSource;
 import org.slf4j.LoggerFactory;
 
-/** Joins the {@link ReservedConnections} for the parts that a kit opens later. Stateless. */
+/** Joins the {@link ReservedConnections} for the components that a Coordkit instance opens later. Stateless. */
 public final class ReservedConnectionKeeper implements PoolReserve {
     private static final Duration MAX_WAIT = Duration.ofSeconds(2);
 
-    /** Continues in the background if the database is slow, because a kit without declared parts starts without it. */
+    /**
+     * Continues in the background if the database is slow, because a Coordkit instance without declared components
+     * starts without it.
+     */
     @Override
     public Runnable keep(DataSource source, PartContext context) {
         ConnectionBorrower client = new ConnectionBorrower(source, context);
@@ -43,7 +46,8 @@ public final class ReservedConnectionKeeper implements PoolReserve {
         KnownPool.started(JoiningSource.poolOf(client.source()), context.poolSize())
                 .ifPresent(pool -> {
                     client.joinReserved(pool, ConnectionUse.STATEMENTS).ifPresent(kept::add);
-                    // On a smaller pool, only parts that run the application's code take this one. JTA cannot use it.
+                    // On a smaller pool, only components that run the application's code take this one. JTA cannot use
+                    // it.
                     if (client.framework().isEmpty()
                             && ReservedConnections.mostOf(pool.size()) >= ConnectionUse.values().length) {
                         client.joinReserved(pool, ConnectionUse.USER_CODE).ifPresent(kept::add);
@@ -55,12 +59,15 @@ public final class ReservedConnectionKeeper implements PoolReserve {
         return kept;
     }
 
-    /** Quarkus leaves the schemas of tenants on such a pool's connections, so the first use of a part would be too late. */
+    /**
+     * Quarkus leaves the schemas of tenants on such a pool's connections, so the first use of a component would be too
+     * late.
+     */
     private static void readSearchPath(ConnectionBorrower client, PartContext context) {
         try {
             new SqlExecutor(client, "The database", ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE)
                     .once(session -> context.searchPath(client.source(), session));
-        } catch (SQLException | RuntimeException e) { // the first part that needs the database reports this
+        } catch (SQLException | RuntimeException e) { // the first component that needs the database reports this
             LoggerFactory.getLogger(ReservedConnectionKeeper.class).debug("The kit starts without knowing its schema", e);
         }
     }

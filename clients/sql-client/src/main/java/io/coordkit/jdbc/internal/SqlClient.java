@@ -32,15 +32,15 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The way of one part of Coordkit to its database. The part calls {@link #start} once, and then runs its work in one or
- * more {@link SqlExecutor}s.
+ * The way of one component of Coordkit to its database. The component calls {@link #start} once, and then runs its work
+ * in one or more {@link SqlExecutor}s.
  *
  * <p><b>Promised.</b> A connection may come in any state. It is borrowed on a thread of this client, so it belongs to no
  * transaction or tenant of a caller. What its last user has left uncommitted is rolled back. It goes back as it came,
- * or is dropped if it is bad. Statements have a time limit on the server. Tables are named with their schema.
+ * or is dropped if it is bad. Statements have a timeout on the server. Tables are named with their schema.
  *
- * <p>Create the client on the thread that opens the part. Its threads end by themselves, so there is nothing to close
- * except the reserved connections. Thread-safe.
+ * <p>Create the client on the thread that opens the component. Its threads end by themselves, so there is nothing to
+ * close except the reserved connections. Thread-safe.
  */
 public final class SqlClient {
     private static final Logger log = LoggerFactory.getLogger(SqlClient.class);
@@ -63,7 +63,7 @@ public final class SqlClient {
         this(source, database, PartContext.alone());
     }
 
-    /** For a part that may belong to a described service. */
+    /** For a component that may belong to a described service. */
     public SqlClient(DataSource source, String database, PartContext context) {
         ModuleVersions.requireOneVersion();
         this.source = source;
@@ -73,7 +73,7 @@ public final class SqlClient {
         this.sameDatabase = new SameDatabase(sqlExecutor(ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE));
     }
 
-    /** Finds, creates or checks a part's tables. It may run several times. */
+    /** Finds, creates or checks a component's tables. It may run several times. */
     @FunctionalInterface
     public interface Start<T> {
         T run(SqlSession session, TableCatalog tables) throws SQLException;
@@ -139,7 +139,7 @@ public final class SqlClient {
         }
     }
 
-    /** Returns true only once for all parts of a kit that use this data source. */
+    /** Returns true only once for all components of a Coordkit instance that use this data source. */
     public boolean isFirstToReport(String advice) {
         return connections.isFirstToReport(advice);
     }
@@ -181,7 +181,10 @@ public final class SqlClient {
         return database;
     }
 
-    /** Whether a connection of one client also serves the other. A wrapper may prepare it for the tenant of one kit. */
+    /**
+     * Whether a connection of one client also serves the other. A wrapper may prepare it for the tenant of one Coordkit
+     * instance.
+     */
     public boolean sharesConnectionsWith(SqlClient other) {
         return connections.source() == other.connections.source()
                 && (part.kit() == other.part.kit() || connections.isBarePool());
@@ -192,7 +195,7 @@ public final class SqlClient {
         return connections.framework();
     }
 
-    /** Whether own writes in the database of this URL can stay on their caller's thread. Needs a first connection. */
+    /** Whether local work in the database of this URL can stay on its caller's thread. Needs a first connection. */
     public boolean acceptsCallers(String url) {
         Facts facts =
                 connections.facts().and(Fact.OWN_WRITES).and(Fact.EMBEDDED_FILE, EmbeddedFiles.mayBeOpenHere(url));
@@ -204,7 +207,7 @@ public final class SqlClient {
         return connections.source() instanceof OwnSource;
     }
 
-    /** Runs the application's code of this part inside its hook. */
+    /** Runs the application's code of this component inside its hook. */
     public HookRunner hook() {
         return part.service().hookOn(source());
     }
@@ -223,7 +226,10 @@ public final class SqlClient {
         return new SqlExecutor(connections, database, use, limits);
     }
 
-    /** Creates the part's threads. They borrow idle connections themselves, which saves the wake-up of another thread. */
+    /**
+     * Creates the component's threads. They borrow idle connections themselves, which saves the wake-up of another
+     * thread.
+     */
     public Threads threads() {
         return connections.threads();
     }

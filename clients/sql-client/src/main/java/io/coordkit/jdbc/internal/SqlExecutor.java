@@ -79,7 +79,7 @@ public final class SqlExecutor {
     }
 
     /**
-     * Runs work, and repeats it as the rules say.
+     * Runs work, and retries it as the rules say.
      *
      * @throws BackendUnreachableException if the database fails. The work may have taken effect. The cause is the
      *     database's exception, for {@link SqlFailureKind#of}. Other unchecked exceptions of the work are thrown as
@@ -90,9 +90,9 @@ public final class SqlExecutor {
     }
 
     /**
-     * As {@link #call}, for a poll or a renewal that may take effect twice. A whole part waits for such work, and a
-     * connection that was lost without notice would stop the part for the full limit. So the first attempt gets only a
-     * few seconds. The second one has the full limit, because the statement may just be slow.
+     * As {@link #call}, for a poll or a renewal that may take effect twice. A whole component waits for such work, and
+     * a connection that was lost without notice would stop the component for the full limit. So the first attempt gets
+     * only a few seconds. The second one has the full limit, because the statement may just be slow.
      */
     public <T> T callIdempotent(SqlRetryPolicy repeats, Work<T> work) {
         return repeat(repeats, attempt -> {
@@ -121,7 +121,8 @@ public final class SqlExecutor {
     }
 
     /**
-     * Runs work, and throws its failure as it is. Repeats it only if its connection has refused to write, on another one.
+     * Runs work, and throws its failure as it is. Retries it only if its connection has refused to write, on another
+     * one.
      *
      * @throws NoConnectionException if the work has not begun
      */
@@ -184,7 +185,10 @@ public final class SqlExecutor {
         return session;
     }
 
-    /** A part that opens while callers hold the pool has no reserved connection yet, and uses that of another part. */
+    /**
+     * A component that opens while callers hold the pool has no reserved connection yet, and uses that of another
+     * component.
+     */
     private @Nullable ReservedConnection reserved() {
         ReservedConnection own = ownReserved();
         boolean lacksReserved =
@@ -237,7 +241,7 @@ public final class SqlExecutor {
         return connections.knownPool().filter(KnownPool::isExhausted).isPresent();
     }
 
-    /** The budget that all parts on the application's pool share. Call this after {@link SqlClient#start}. */
+    /** The budget that all components on the application's pool share. Call this after {@link SqlClient#start}. */
     public ConnectionBudget budget() {
         return connections.account().map(PoolAccount::budget).orElse(ConnectionBudget.NONE);
     }

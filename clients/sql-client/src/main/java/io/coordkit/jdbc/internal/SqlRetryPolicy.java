@@ -24,12 +24,12 @@ public record SqlRetryPolicy(Duration time, int leastAttempts, Predicate<Excepti
 
     private static final Backoff BACKOFF = Backoff.forContention(Duration.ofMillis(1), Duration.ofMillis(64));
 
-    /** Repeats after deadlocks, serialization failures and lock timeouts. */
+    /** Retries after deadlocks, serialization failures and lock timeouts. */
     public static SqlRetryPolicy afterContention(Duration time) {
         return afterFailures(time, SqlFailureKind::isContention);
     }
 
-    /** Repeats after these failures of the database. An exception of Coordkit is final, whatever its cause. */
+    /** Retries after these failures of the database. An exception of Coordkit is final, whatever its cause. */
     public static SqlRetryPolicy afterFailures(Duration time, Predicate<SqlFailureKind> after) {
         return new SqlRetryPolicy(time, 1, e -> !(e instanceof CoordException) && after.test(SqlFailureKind.of(e)));
     }

@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * One use of a borrowed connection. Outside of {@link #inTransaction}, each statement commits by itself. Statements and
- * commits that run through this class have a time limit on the server; see {@code StatementTimeouts}. Those that run
+ * commits that run through this class have a timeout on the server; see {@code StatementTimeouts}. Those that run
  * directly on {@link #connection} only have the limit for the answer. Not thread-safe.
  */
 public final class SqlSession extends LimitedStatements implements AutoCloseable {
@@ -40,7 +40,7 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
     /** What is known about the connection, from the best to the worst. */
     enum Health {
         GOOD,
-        /** The connection works, but its server refuses writes. */
+        /** The connection works, but its server rejects writes. */
         READ_ONLY,
         /** The connection is lost, or in a state in which nobody may use it. */
         BROKEN
@@ -107,8 +107,8 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
     }
 
     /**
-     * Whether {@link #commitWith} is possible. A wrapper of the pool may ignore {@code commit}, add writes to it, or refuse
-     * a text with two statements.
+     * Whether {@link #commitWith} is possible. A wrapper of the pool may ignore {@code commit}, add writes to it, or
+     * reject a text with two statements.
      */
     public boolean canCommitWithUpdate() {
         return dialect().updateAndCommit().isPresent() && owner.lendsPlainConnections();

@@ -32,7 +32,9 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** The rules of the budget, on a real pool. In product-tests, {@code OneBudgetTest} checks that all parts use it. */
+/**
+ * The rules of the budget, on a real pool. In product-tests, {@code OneBudgetTest} checks that all components use it.
+ */
 @Tag("slow")
 @Execution(ExecutionMode.CONCURRENT)
 class ConnectionBudgetTest {

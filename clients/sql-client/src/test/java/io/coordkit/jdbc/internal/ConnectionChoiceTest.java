@@ -13,7 +13,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * Which connection the application's code gets, on a real pool. {@link TenantApplication} explains the columns.
  *
  * <p>A <i>prepared</i> connection has the caller's tenant, and a <i>plain</i> one has none. On a blocked pool, a plain
- * connection can only be the spare one. <i>Joined</i> is the connection of the wrapper's open transaction.
+ * connection can only be the reserved one. <i>Joined</i> is the connection of the wrapper's open transaction.
  */
 @Tag("slow")
 @Tag("extended")

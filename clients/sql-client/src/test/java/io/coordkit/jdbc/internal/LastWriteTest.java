@@ -125,7 +125,7 @@ class LastWriteTest {
         }
     }
 
-    /** This filter refuses a text with two statements. */
+    /** This filter rejects a text with two statements. */
     @Test
     void poolWithFilter_getsTheWriteAndTheCommitApart() throws SQLException {
         TestDatabase database = TestDatabase.of(Kind.POSTGRESQL);

@@ -24,7 +24,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A connection that is lost without notice does not stop a part for as long as a statement may take. */
+/** A connection that is lost without notice does not stop a component for as long as a statement may take. */
 @Timeout(100)
 class SilentOutageTest {
     private static final Duration ANSWER = Duration.ofMinutes(2);

@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** A part may open at its first use, when the pool still has connections from before a restart of the database. */
+/** A component may open at its first use, when the pool still has connections from before a restart of the database. */
 @Tag("slow")
 class StartAfterLostConnectionTest {
     private static final SqlClient.Start<Long> COUNT =

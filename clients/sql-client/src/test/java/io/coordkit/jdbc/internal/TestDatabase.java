@@ -38,7 +38,7 @@ record TestDatabase(String url) {
         return database;
     }
 
-    /** Starts a client, and returns an executor that has asked for a spare connection. */
+    /** Starts a client, and returns an executor that has asked for a reserved connection. */
     static SqlExecutor executor(DataSource source, ConnectionUse use, StatementTimeouts limits) {
         SqlClient client = new SqlClient(source, "The database");
         client.start(Optional.empty(), (session, tables) -> tables.find(session, "t"));

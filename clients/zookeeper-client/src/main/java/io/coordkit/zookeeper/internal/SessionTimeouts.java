@@ -27,7 +27,7 @@ public final class SessionTimeouts {
                 : null;
     }
 
-    /** Refuses a session timeout that is too short, and warns if it is more than twice the TTL. */
+    /** Rejects a session timeout that is too short, and warns if it is more than twice the TTL. */
     public static void require(Duration timeout, Duration ttl, Consumer<String> warnings) {
         String refusal = refusal(timeout, ttl);
         if (refusal != null) {

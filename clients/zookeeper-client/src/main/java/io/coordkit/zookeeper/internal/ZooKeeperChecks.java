@@ -15,7 +15,7 @@ public final class ZooKeeperChecks {
 
     private ZooKeeperChecks() {}
 
-    /** Refuses a client that is not started, or that has no connection within 10 s. */
+    /** Rejects a client that is not started, or that has no connection within 10 s. */
     public static void requireConnected(CuratorFramework curator) {
         if (curator.getState() != CuratorFrameworkState.STARTED) {
             throw new ConfigurationException(
@@ -32,7 +32,7 @@ public final class ZooKeeperChecks {
     }
 
     /**
-     * Refuses a user who may not read a node, if the node exists. This is the only way to notice a wrong password,
+     * Rejects a user who may not read a node, if the node exists. This is the only way to notice a wrong password,
      * because ZooKeeper accepts every password at the login.
      */
     public static void requireAccess(CuratorFramework curator, String path) {

@@ -81,7 +81,7 @@ public final class ZooKeeperConnection {
         } catch (RuntimeException | LinkageError e) {
             connection.closeWithinLimit();
             if (e instanceof BackendUnreachableException && address.tls()) {
-                // A server that was too busy before may now report why it refuses the handshake.
+                // A server that was too busy before may now report why it rejects the handshake.
                 ZooKeeperTls.requireHandshake(address, config);
             }
             throw e;
@@ -141,7 +141,7 @@ public final class ZooKeeperConnection {
         }
     };
 
-    /** Curator does not repeat failed calls, because lock clients and id generators repeat them themselves. */
+    /** Curator does not retry failed calls, because lock clients and ID generators retry them themselves. */
     private static final RetryPolicy NO_RETRY = new RetryPolicy() {
         @Override
         public boolean allowRetry(int retryCount, long elapsedTimeMs, RetrySleeper sleeper) {

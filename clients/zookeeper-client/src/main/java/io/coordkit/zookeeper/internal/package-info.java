@@ -1,5 +1,5 @@
 /**
- * The only code that connects to ZooKeeper, for locks and for ids. Applications should not use these classes, because
+ * The only code that connects to ZooKeeper, for locks and for IDs. Applications should not use these classes, because
  * they may change with every version.
  */
 @NullMarked

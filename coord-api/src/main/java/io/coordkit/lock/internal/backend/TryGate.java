@@ -15,8 +15,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Keeps calls without a wait out of a busy queue, on a store that cannot test and enter in one step. A refused call
- * stays in the queue until its client has removed it, and meanwhile refuses the next one. Under load, nobody would get
+ * Keeps calls without a wait out of a busy queue, on a store that cannot test and enter in one step. A rejected call
+ * stays in the queue until its client has removed it, and meanwhile rejects the next one. Under load, nobody would get
  * the free lock.
  *
  * <p>So after a refusal, further calls first read whether a request is in their way. Reading first all the time would

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * calls. The limit has two reasons. Each request in the store's queue delays the callers of other clients. And on etcd and
  * ZooKeeper, each call reads the whole queue, so thousands of waiters would keep the store from renewing any lock.
  *
- * <p>Calls that time out are repeated, which would keep the store overloaded. So a waiter that needs the lock alone is
+ * <p>Calls that time out are retried, which would keep the store overloaded. So a waiter that needs the lock alone is
  * also held back while {@link #MAX_UNANSWERED} requests have no answer.
  *
  * <p>The {@link LockEntry} synchronizes all access.

@@ -4,13 +4,13 @@ package io.coordkit.lock.internal.engine;
 final class Interrupts {
     private Interrupts() {}
 
-    /** A call that may be repeated after an interrupt. */
+    /** A call that may be retried after an interrupt. */
     @FunctionalInterface
     interface Call<T> {
         T make() throws InterruptedException;
     }
 
-    /** Repeats the call until no interrupt ends it. If there was an interrupt, the thread is interrupted afterwards. */
+    /** Retries the call until no interrupt ends it. If there was an interrupt, the thread is interrupted afterwards. */
     static <T> T deferred(Call<T> call) {
         boolean interrupted = Thread.interrupted(); // a withdrawn first request could make a lock look busy
         try {

@@ -8,7 +8,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Asks the store regularly whether one held lease is lost; see {@link Candidacy#poll}. A lease has no renewals, so its
- * holder would not learn of a forced release otherwise. A failed poll is no loss, and is repeated at the next tick of
+ * holder would not learn of a forced release otherwise. A failed poll is no loss, and is retried at the next tick of
  * the {@link RenewalWatchdog}. Thread-safe.
  */
 final class LeasePoll {

@@ -48,7 +48,7 @@ interface LockEffects {
      * Reports a failed call to the store.
      *
      * @param call {@code request}, {@code renew}, {@code poll} or {@code abandon}
-     * @param first true if this is the first failure since the store's last answer, and the call is repeated
+     * @param first true if this is the first failure since the store's last answer, and the call is retried
      */
     void callFailed(LockRequest request, String call, Throwable failure, boolean first);
 

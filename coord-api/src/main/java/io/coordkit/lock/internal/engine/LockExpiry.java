@@ -96,7 +96,7 @@ final class LockExpiry {
         }
     }
 
-    /** Makes the renewal due again, so that the next tick of the {@link RenewalWatchdog} repeats it. */
+    /** Makes the renewal due again, so that the next tick of the {@link RenewalWatchdog} retries it. */
     void renewalFailed(long sentAt) {
         renewedAt = sentAt - timing.ttl().toNanos();
     }

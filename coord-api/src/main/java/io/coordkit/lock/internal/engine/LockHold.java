@@ -196,7 +196,7 @@ final class LockHold implements Hold, AwaitedRelease {
         CompletableFuture<Boolean> released = released();
         try {
             var unused = Uninterruptibly.get(released, wait);
-        } catch (ExecutionException | TimeoutException e) { // the driver repeats the release, and logs its failures
+        } catch (ExecutionException | TimeoutException e) { // the driver retries the release, and logs its failures
             lock.client().overdueRelease = released;
         }
     }

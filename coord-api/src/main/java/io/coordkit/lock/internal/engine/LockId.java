@@ -55,7 +55,7 @@ record LockId(String name, Kind kind, @Nullable FixedLease lease) {
      * Returns the lowest ten bits of the first fencing token after the store has granted the lock: 1 for readers and 0
      * for all others. The other bits are the store's grant number, and readers get the same number as the last writer.
      * So their token is greater than the writer's by one. If the writer has lost the lock but still writes, a resource
-     * that has seen a reader's token refuses these writes.
+     * that has seen a reader's token rejects these writes.
      */
     int firstHandOver() {
         return kind == Kind.READ ? 1 : 0;

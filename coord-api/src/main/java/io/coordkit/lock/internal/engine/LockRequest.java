@@ -25,12 +25,12 @@ final class LockRequest {
     private enum Phase {
         /** The client waits for the store's answer to the request. */
         REQUESTING,
-        /** Another client has the lock, or the last call failed. The request will be repeated. */
+        /** Another client has the lock, or the last call failed. The request will be retried. */
         WAITING,
         HELD,
         /** This client has lost the lock, but the store may not know yet. */
         LOST,
-        /** The client releases the lock in the store. A failed call is repeated. */
+        /** The client releases the lock in the store. A failed call is retried. */
         RELEASING,
         ENDED
     }
@@ -281,7 +281,7 @@ final class LockRequest {
     }
 
     /**
-     * Handles the answer to a release, and returns whether this request has ended. A failed release is repeated until
+     * Handles the answer to a release, and returns whether this request has ended. A failed release is retried until
      * the TTL has certainly passed in the store.
      */
     boolean endRelease(@Nullable Throwable error) {

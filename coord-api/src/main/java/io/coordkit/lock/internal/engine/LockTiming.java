@@ -50,7 +50,7 @@ final class LockTiming {
     }
 
     /**
-     * Returns how long to wait before a failed call is repeated. The wait grows with the number of failures in a row,
+     * Returns how long to wait before a failed call is retried. The wait grows with the number of failures in a row,
      * from 100 ms up to 2 s or a sixth of the TTL, whichever is shorter.
      */
     Duration retryAfter(int failures) {

@@ -31,7 +31,7 @@ final class StoreFailures {
         count++;
     }
 
-    /** Returns whether a repeated call would fail again, because a setting is the reason. */
+    /** Returns whether a retried call would fail again, because a setting is the reason. */
     boolean isPermanent() {
         return last instanceof ConfigurationException;
     }

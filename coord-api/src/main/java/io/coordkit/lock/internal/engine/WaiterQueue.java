@@ -94,7 +94,7 @@ final class WaiterQueue {
 
     /**
      * Handles a failed call to the store. All {@link Mutex#tryAcquire()} calls are removed and get the error. If a
-     * repeated call would fail again, because the settings are wrong, all other waiters are removed too.
+     * retried call would fail again, because the settings are wrong, all other waiters are removed too.
      */
     void callFailed(String detail, @Nullable Throwable error) {
         if (error instanceof ConfigurationException) {

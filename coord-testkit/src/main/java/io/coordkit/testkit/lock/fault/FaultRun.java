@@ -175,7 +175,7 @@ public final class FaultRun implements AutoCloseable {
         await("a process acquires the lock after the fault", () -> hasEntryAfter(moment));
     }
 
-    /** Waits until the resource has refused a write, but at most for one TTL. */
+    /** Waits until the resource has rejected a write, but at most for one TTL. */
     public void awaitRefusalOrTtl() throws InterruptedException {
         long refused = resource.history().refused();
         becomesTrue(() -> resource.history().refused() > refused, ttl);

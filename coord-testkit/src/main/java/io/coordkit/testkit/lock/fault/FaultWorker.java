@@ -19,7 +19,7 @@ import org.slf4j.LoggerFactory;
  * A process that repeatedly acquires a lock and writes to the resource that the lock guards. Its task ends when the
  * resource closes. Then it waits for the next task. It ends when its standard input ends.
  *
- * <p>Each lock request waits for half a TTL and is then repeated, so waiters give up in most faults. In about every
+ * <p>Each lock request waits for half a TTL and is then retried, so waiters give up in most faults. In about every
  * fourth hold, the process writes without checking whether it still has the lock. That is what code does if it loses
  * the lock in the middle of a call. After each task with a Coordkit lock, the process fails if threads of the lock are
  * left.
@@ -70,7 +70,7 @@ final class FaultWorker {
         int worker = Integer.parseInt(arguments[5]);
         BaseLine threads = BaseLine.ofThreads(THREADS_END)
                 .besidesThreads(
-                        "FailsafeDelayScheduler"); // the one thread of the library with which jetcd repeats calls
+                        "FailsafeDelayScheduler"); // the one thread of the library with which jetcd retries calls
         threads.begin();
         try (ResourceClient resource = new ResourceClient(Integer.parseInt(arguments[4]), worker);
                 Subject.Locker lock = subject.open(arguments[1], Duration.parse(arguments[2]), arguments[3])) {

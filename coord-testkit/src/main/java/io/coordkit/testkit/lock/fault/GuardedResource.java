@@ -21,7 +21,7 @@ import java.util.Set;
  * resource records these events as a history. It handles one event at a time, so the order of the history does not
  * depend on clocks.
  *
- * <p>The resource has a fence like {@code SqlFence}: it refuses a holder that is older than the newest holder it has
+ * <p>The resource has a fence like {@code SqlFence}: it rejects a holder that is older than the newest holder it has
  * seen. Thread-safe. It has a daemon thread for each worker.
  */
 final class GuardedResource implements AutoCloseable {
@@ -48,7 +48,7 @@ final class GuardedResource implements AutoCloseable {
     /**
      * Creates a resource with an empty history.
      *
-     * @param fenced whether the resource refuses outdated holders; if false, it accepts every write
+     * @param fenced whether the resource rejects outdated holders; if false, it accepts every write
      */
     GuardedResource(boolean fenced) {
         this.fenced = fenced;

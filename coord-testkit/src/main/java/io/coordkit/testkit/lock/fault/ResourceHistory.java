@@ -43,7 +43,7 @@ final class ResourceHistory {
         return accepted(Kind.WRITE).count();
     }
 
-    /** The number of refused writes and entries. */
+    /** The number of rejected writes and entries. */
     long refused() {
         return events.stream().filter(event -> !event.accepted()).count();
     }

@@ -88,7 +88,7 @@ final class FaultyRoute {
 
     private synchronized MessageFault choose(List<LockHistory> locks) {
         if (locks.isEmpty()) {
-            // Never repeated, because such a request may belong to its connection, as a subscription does.
+            // Never retried, because such a request may belong to its connection, as a subscription does.
             return chance(protocol.faultRate()) ? draw() : NONE;
         }
         MessageFault last = lastFaults.remove(locks.get(0));

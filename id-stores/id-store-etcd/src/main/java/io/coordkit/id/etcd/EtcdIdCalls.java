@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 /**
  * Sends calls to etcd and waits for the answers. If no answer comes, the same call is sent again, until three of them
  * are on their way. The client library sends each call to the next member of the cluster. So a member that hangs delays
- * a call, but does not make it fail. The first answer counts. Only calls that are safe to repeat may be sent. Immutable.
+ * a call, but does not make it fail. The first answer counts. Only calls that are safe to retry may be sent. Immutable.
  *
  * @param pause the time without an answer after which a call is sent again
  * @param limit the maximum wait for an answer

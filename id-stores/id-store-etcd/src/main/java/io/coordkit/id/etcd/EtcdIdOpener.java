@@ -14,7 +14,7 @@ import io.coordkit.id.WorkerLeases;
 import io.etcd.jetcd.Client;
 import java.time.InstantSource;
 
-/** Opens the stores for ids as their settings say, and tells a refused login from a missing answer. */
+/** Opens the stores for IDs as their settings say, and tells a rejected login from a missing answer. */
 final class EtcdIdOpener {
     private static final String WORKER = "worker-";
 
@@ -42,7 +42,7 @@ final class EtcdIdOpener {
             try {
                 ranges.probe();
             } catch (BackendUnreachableException e) {
-                checkLogin(address, e); // if etcd stays silent, the first request for ids reports it
+                checkLogin(address, e); // if etcd stays silent, the first request for IDs reports it
             }
             return ranges;
         });

@@ -8,8 +8,8 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Opens allocators that reserve ranges of ids in etcd. This provider handles URIs that begin with {@code etcd://} or
- * {@code etcds://}. Settings: {@code step} is the least number of ids per range, default 1000. The settings {@code ca},
+ * Opens allocators that reserve ranges of IDs in etcd. This provider handles URIs that begin with {@code etcd://} or
+ * {@code etcds://}. Settings: {@code step} is the least number of IDs per range, default 1000. The settings {@code ca},
  * {@code keystore}, {@code keystore-password}, {@code user}, {@code password}, {@code password-file} and
  * {@code key-prefix} mean the same as for locks on etcd.
  */

@@ -32,9 +32,9 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 
 /**
- * Allocates ranges of ids. For each tag, one key in etcd holds the last allocated id. The client reads this key, then
- * writes the new last id in a transaction. The transaction changes nothing if the key has changed since it was read. So
- * a late or repeated transaction is safe. At worst, a range stays unused. Thread-safe.
+ * Allocates ranges of IDs. For each tag, one key in etcd holds the last allocated ID. The client reads this key, then
+ * writes the new last ID in a transaction. The transaction changes nothing if the key has changed since it was read. So
+ * a late or duplicate transaction is safe. At worst, a range stays unused. Thread-safe.
  */
 final class EtcdRanges implements RangeAllocator, CounterSource {
     private static final EtcdIdCalls CALLS = new EtcdIdCalls(Duration.ofSeconds(1), Duration.ofSeconds(10));

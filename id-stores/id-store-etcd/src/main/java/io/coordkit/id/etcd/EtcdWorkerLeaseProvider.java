@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Lets id generators lease their worker numbers from etcd. A worker number is a part of each snowflake id, and
+ * Lets ID generators lease their worker IDs from etcd. A worker ID is a part of each snowflake ID, and
  * distinguishes the generators that run at the same time. This provider handles URIs that begin with {@code etcd://} or
  * {@code etcds://}.
  *

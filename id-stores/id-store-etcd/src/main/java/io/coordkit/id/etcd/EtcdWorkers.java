@@ -31,7 +31,7 @@ import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the records of worker numbers in etcd. A second key for each number shows that its owner is alive. This key
+ * Stores the records of worker IDs in etcd. A second key for each worker ID shows that its owner is alive. This key
  * belongs to the owner's lease in etcd, so it is deleted when the owner stops renewing. Thread-safe.
  */
 final class EtcdWorkers implements WorkerRecords {

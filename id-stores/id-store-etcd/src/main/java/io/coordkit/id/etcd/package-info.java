@@ -1,4 +1,4 @@
-/** Ranges of ids and worker numbers in etcd. */
+/** Ranges of IDs and worker IDs in etcd. */
 @NullMarked
 package io.coordkit.id.etcd;
 

@@ -44,7 +44,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Locks and ids on one etcd that requires a client certificate. Each account may use only the keys of its prefix. */
+/** Locks and IDs on one etcd that requires a client certificate. Each account may use only the keys of its prefix. */
 @Tag("platform")
 class EtcdAccountTest {
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);

@@ -8,7 +8,7 @@ import java.util.List;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 
-/** A script for ids. Calls block until Redis has answered. Immutable. */
+/** A script for IDs. Calls block until Redis has answered. Immutable. */
 final class IdScript {
     private final RedisScript script;
 
@@ -24,7 +24,7 @@ final class IdScript {
     /**
      * Runs the script and returns its reply.
      *
-     * @throws BackendUnreachableException if Redis does not answer or refuses the script, or if this thread is
+     * @throws BackendUnreachableException if Redis does not answer or rejects the script, or if this thread is
      *     interrupted. The thread's interrupt flag is then set again
      */
     List<Object> run(RedisConnection redis, String key, String... arguments) {

@@ -16,7 +16,7 @@ import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Checks that a Redis server is suitable as a store for ids. */
+/** Checks that a Redis server is suitable as a store for IDs. */
 final class RedisIdChecks {
     private static final Logger log = LoggerFactory.getLogger(RedisIdChecks.class);
     private static final IdScript INSPECT = IdScript.load("inspect");
@@ -28,8 +28,8 @@ final class RedisIdChecks {
     private RedisIdChecks() {}
 
     /**
-     * Refuses a server that does not allow these commands and {@code INFO} inside scripts. The latter detects a
-     * restart of Redis. After a restart, the data may be older than the ids that were already issued.
+     * Rejects a server that does not allow these commands and {@code INFO} inside scripts. The latter detects a
+     * restart of Redis. After a restart, the data may be older than the IDs that were already issued.
      *
      * @return the server's report, which has its memory settings
      * @throws io.coordkit.BackendUnreachableException if the server does not answer
@@ -48,13 +48,13 @@ final class RedisIdChecks {
         return RedisInfo.parse(String.valueOf(reply.get(0)));
     }
 
-    /** Refuses a server that does not allow the commands for worker numbers. */
+    /** Rejects a server that does not allow the commands for worker IDs. */
     static void requireForWorkers(RedisConnection redis, String key) {
         var unused = requireCommands(redis, key, OF_WORKERS);
     }
 
     /**
-     * Does the same check, and also refuses a server that may evict keys without a TTL. The counters of id ranges are
+     * Does the same check, and also rejects a server that may evict keys without a TTL. The counters of ID ranges are
      * such keys.
      */
     static void requireForRanges(RedisConnection redis, String key) {

@@ -12,7 +12,7 @@ import io.coordkit.redis.internal.ServerUris;
 import java.time.Duration;
 import java.util.regex.Pattern;
 
-/** Opens a connection for ids, with few threads and short timeouts. */
+/** Opens a connection for IDs, with few threads and short timeouts. */
 final class RedisIdOpener {
     private static final ConnectionOptions.Limits LIMITS =
             new ConnectionOptions.Limits(Duration.ofSeconds(1), Duration.ofSeconds(3), true, 4, 2);

@@ -3,11 +3,11 @@ package io.coordkit.id.redis;
 import io.coordkit.config.internal.SegmentSetting;
 
 /**
- * The sizes of id ranges in Redis. Immutable.
+ * The sizes of ID ranges in Redis. Immutable.
  *
- * @param step the least number of ids per range, 1 to 1,000,000,000, default 1000
- * @param reserve how many ids to reserve at a time in the durable store, called the floor; from the step to
- *     1,000,000,000,000, default 1,000,000. A restart of Redis wastes at most this many ids
+ * @param step the least number of IDs per range, 1 to 1,000,000,000, default 1000
+ * @param reserve how many IDs to reserve at a time in the durable store, called the floor; from the step to
+ *     1,000,000,000,000, default 1,000,000. A restart of Redis wastes at most this many IDs
  */
 public record RedisRangeOptions(int step, long reserve) {
 

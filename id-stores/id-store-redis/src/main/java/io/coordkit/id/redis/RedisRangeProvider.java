@@ -18,8 +18,8 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * Opens allocators that take ranges of ids from Redis. This provider handles the URIs of a Redis server, of sentinels
- * and of a cluster. The setting {@code floor} (required) is the URI of the durable store that reserves the ids, for
+ * Opens allocators that take ranges of IDs from Redis. This provider handles the URIs of a Redis server, of sentinels
+ * and of a cluster. The setting {@code floor} (required) is the URI of the durable store that reserves the IDs, for
  * example {@code jdbc:mysql://localhost/ids}. Settings for that store have the prefix {@code floor.}. For {@code step}
  * and {@code reserve} see {@link RedisRangeOptions}.
  *

@@ -19,9 +19,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Allocates ranges of ids that a durable store, called the floor, has reserved. Redis only counts how many of the
- * reserved ids were handed out. If Redis loses data or restarts with old data, more ids are reserved in the floor. So
- * no id is handed out twice. Thread-safe.
+ * Allocates ranges of IDs that a durable store, called the floor, has reserved. Redis only counts how many of the
+ * reserved IDs were handed out. If Redis loses data or restarts with old data, more IDs are reserved in the floor. So
+ * no ID is handed out twice. Thread-safe.
  */
 final class RedisRanges implements RangeAllocator, CounterSource {
     private static final int ATTEMPTS = 20;
@@ -66,7 +66,7 @@ final class RedisRanges implements RangeAllocator, CounterSource {
      * @param end the end of the range (exclusive)
      * @param n the change counter of the key in Redis at the time when the range was taken
      * @param server identifies the server since its last start or failover
-     * @param from the start of the ids in the floor's reservation that the range is a part of
+     * @param from the start of the IDs in the floor's reservation that the range is a part of
      */
     private record Newest(long end, String n, String server, String from) {}
 
@@ -134,7 +134,7 @@ final class RedisRanges implements RangeAllocator, CounterSource {
         }
     }
 
-    /** Adds the ids that are reserved in Redis to those that the floor has left. */
+    /** Adds the IDs that are reserved in Redis to those that the floor has left. */
     @Override
     public List<RangeCounter> counters(String tag) {
         List<Object> reply = read.run(redis, key(tag));

@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Lets id generators lease their worker numbers from Redis. A worker number is a part of each snowflake id, and
+ * Lets ID generators lease their worker IDs from Redis. A worker ID is a part of each snowflake ID, and
  * distinguishes the generators that run at the same time. This provider handles the URIs of a Redis server, of
  * sentinels and of a cluster.
  *

@@ -16,10 +16,10 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the records of worker numbers in Redis, in one hash per tag.
+ * Stores the records of worker IDs in Redis, in one hash per tag.
  *
  * <p>After a restart, Redis may have no data or old data, and a client cannot see the difference. Times that generators
- * reserved before the restart are at most one window after it. So until one window after the start, every worker number
+ * reserved before the restart are at most one window after it. So until one window after the start, every worker ID
  * counts as used up to that time. Thread-safe.
  */
 final class RedisWorkers implements WorkerRecords {
@@ -90,7 +90,7 @@ final class RedisWorkers implements WorkerRecords {
     /**
      * Returns a time at which the server had certainly started. The uptime is in whole seconds, so a single answer can
      * be up to two seconds late. The earliest answer of a run is kept. Otherwise a renewal could find a later start
-     * than the one before, and ids would stall.
+     * than the one before, and IDs would stall.
      */
     private Instant started(String run, Instant now, long uptime) {
         Instant latest = now.minusSeconds(Math.max(0, uptime - 1));

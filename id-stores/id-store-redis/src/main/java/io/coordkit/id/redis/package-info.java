@@ -1,4 +1,4 @@
-/** Ranges of ids and worker numbers in Redis. */
+/** Ranges of IDs and worker IDs in Redis. */
 @NullMarked
 package io.coordkit.id.redis;
 

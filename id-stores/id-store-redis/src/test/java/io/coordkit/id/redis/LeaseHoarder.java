@@ -9,7 +9,7 @@ import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A separate process that leases worker numbers and renews them until it is killed. Arguments: URI, tag, number of
+ * A separate process that leases worker IDs and renews them until it is killed. Arguments: URI, tag, number of
  * workers, how many to lease, window.
  */
 final class LeaseHoarder {

@@ -1,6 +1,6 @@
 package io.coordkit.id.redis;
 
-/** A program that ends without closing its id store. Its argument is the URI. */
+/** A program that ends without closing its ID store. Its argument is the URI. */
 final class LeavesIdsOpen {
     private LeavesIdsOpen() {}
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Connections for ids, and servers that cannot keep the promises for ids. */
+/** Connections for IDs, and servers that cannot keep the promises for IDs. */
 @Tag("extended")
 class RedisIdChecksTest {
     private static final Settings FLOOR =

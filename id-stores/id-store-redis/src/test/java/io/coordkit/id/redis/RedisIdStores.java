@@ -17,7 +17,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.UUID;
 
-/** A store of ranges and a store of worker numbers, opened by the same URI and with the same settings. */
+/** A store of ranges and a store of worker IDs, opened by the same URI and with the same settings. */
 final class RedisIdStores implements AutoCloseable {
     static final String TAG = "order";
     static final String WORKERS = "ck:ids:{" + TAG + "}:w";
@@ -43,7 +43,7 @@ final class RedisIdStores implements AutoCloseable {
         lease = workers.acquire(TAG, 1, Duration.ofMinutes(10));
     }
 
-    /** Waits until this server has issued a range above all earlier ones, and has renewed the worker number. */
+    /** Waits until this server has issued a range above all earlier ones, and has renewed the worker ID. */
     void awaitUseOf(RedisServer primary) {
         Patiently.await("ids come from " + primary, MAX_WAIT, () -> {
             try {
@@ -66,7 +66,7 @@ final class RedisIdStores implements AutoCloseable {
         });
     }
 
-    /** The record of the worker number on this server. */
+    /** The record of the worker ID on this server. */
     static String workerAt(RedisServer server) {
         return server.command("HGET", WORKERS, "0");
     }

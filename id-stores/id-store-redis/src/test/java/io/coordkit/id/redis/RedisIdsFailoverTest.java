@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Ranges and worker numbers continue after planned failovers. */
+/** Ranges and worker IDs continue after planned failovers. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("extended")
 class RedisIdsFailoverTest {

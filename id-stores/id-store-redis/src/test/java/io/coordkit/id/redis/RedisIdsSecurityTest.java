@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Ids on servers that require TLS, a client certificate, and a user whose password changes. */
+/** IDs on servers that require TLS, a client certificate, and a user whose password changes. */
 class RedisIdsSecurityTest {
     private static final String RIGHTS = "~ck:* +@read +@write +@scripting +@connection +info +time +cluster";
 

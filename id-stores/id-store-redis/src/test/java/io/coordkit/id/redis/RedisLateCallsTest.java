@@ -56,7 +56,7 @@ class RedisLateCallsTest {
                 if (round % 2 == 0 && ranges.giveBack(tag, new IdRange(nextFree - 1, nextFree))) {
                     nextFree--;
                 }
-                // In every third round no copy takes ids, so that the other copies meet the state that they left.
+                // In every third round no copy takes IDs, so that the other copies meet the state that they left.
                 for (int i = calls.size() - 1; i >= (round % 3 == 0 ? calls.size() - 1 : 0); i--) {
                     ((CompletionStage<?>) calls.get(i).call())
                             .exceptionally(unknownDigest -> null)

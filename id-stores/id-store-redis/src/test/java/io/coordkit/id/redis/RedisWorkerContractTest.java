@@ -18,7 +18,7 @@ class RedisWorkerContractTest extends WorkerLeaseContract {
     @BeforeAll
     static void connect() throws InterruptedException {
         redisson = TestRedisson.connect(Servers.shared().redis().uri());
-        // For one window after its start, every number counts as used. The uptime has whole seconds.
+        // For one window after its start, every worker ID counts as used. The uptime has whole seconds.
         RedisUptime.await(redisson, 3);
     }
 

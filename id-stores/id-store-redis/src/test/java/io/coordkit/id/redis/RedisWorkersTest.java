@@ -122,7 +122,7 @@ class RedisWorkersTest {
         }
     }
 
-    /** Otherwise ids would stall for up to two seconds after the first ones were issued. */
+    /** Otherwise IDs would stall for up to two seconds after the first ones were issued. */
     @Test
     void renewalsSoonAfterTheStartOfRedis_doNotMoveTheFirstUsableTime() {
         Duration window = Duration.ofSeconds(30); // longer than this machine may stand still
@@ -154,7 +154,7 @@ class RedisWorkersTest {
             List<WorkerWindow> renewed = new ArrayList<>();
             await("a renewal", MAX_WAIT, () -> renew(zombie, renewed));
 
-            // Ids contain times from the later one of these two.
+            // IDs contain times from the later one of these two.
             WorkerWindow first = renewed.get(0);
             assertThat(List.of(first.from(), first.storeNow())).anyMatch(time -> time.isAfter(reserved));
             assertThatThrownBy(taker::renew).isInstanceOf(WorkerLeaseLostException.class);

@@ -20,7 +20,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A table with one row per tag (the name of a sequence of ids). The row records up to which number ids have been
+ * A table with one row per tag (the name of a sequence of IDs). The row records up to which number IDs have been
  * allocated. An update changes a row only if the row is the same as when it was read. So no database lock is held
  * between the two statements.
  */
@@ -35,13 +35,13 @@ final class CounterTable implements RangeTable {
     private final String select;
     private final String insert;
     // The version shows whether another client has updated the row since it was read. max_id is compared too, because a
-    // user may have edited it by hand without changing the version.
+    // user may have edited it manually without changing the version.
     private final String update;
     private final boolean versioned;
     /**
      * The largest number that the column {@code max_id} can hold. The limit can be low, because other software may have
      * created the column as {@code INT}. Without strict SQL mode, MySQL stores larger numbers as this limit. The same
-     * ids would then be allocated again and again.
+     * IDs would then be allocated again and again.
      */
     private volatile long largest = Long.MAX_VALUE;
 
@@ -52,7 +52,7 @@ final class CounterTable implements RangeTable {
         this.versioned = kind == SqlRangeTable.ID_GENERATOR;
         this.tagColumn = versioned ? "biz_type" : "biz_tag";
         this.numbering = numbering;
-        // Other software may have left these columns NULL. A NULL version counts as 0, and a NULL max_id is refused.
+        // Other software may have left these columns NULL. A NULL version counts as 0, and a NULL max_id is rejected.
         select = "SELECT " + tagColumn + ", COALESCE(max_id, -1), step, " + (versioned ? "COALESCE(version, 0)" : "0")
                 + " FROM " + table + " WHERE " + tagColumn + " = ?";
         insert = "INSERT INTO " + table + " (" + tagColumn + ", max_id, step, "
@@ -119,7 +119,7 @@ final class CounterTable implements RangeTable {
      * Checks that the row of a tag, if it exists, was written with the same settings as those of this client.
      *
      * @return the last ID of the tag in the other ID tables of this database, or 0
-     * @throws IdUnavailableException if the settings differ, or if the ids are used up
+     * @throws IdUnavailableException if the settings differ, or if the IDs are used up
      */
     long requireMatchingSettings(SqlSession session, String tag) throws SQLException {
         var unused = find(session, tag).map(row -> numbering.next(tag, row, 0));
@@ -253,7 +253,7 @@ final class CounterTable implements RangeTable {
      * reasons:
      * <ul>
      * <li>The column's collation ignores case, and the row of a tag such as {@code Order} prevents a row for
-     * {@code order}. The two tags must not share ids.
+     * {@code order}. The two tags must not share IDs.
      * <li>The column is too short, and MySQL without strict SQL mode has cut the tag.
      * </ul>
      */

@@ -53,7 +53,7 @@ final class GroupMember {
         return count > 0 && ticker.getAsLong() - failedAt < BACKOFF.after(count).toNanos();
     }
 
-    /** Allocates the next range of ids from this database. A failure starts a pause, and a success ends it. */
+    /** Allocates the next range of IDs from this database. A failure starts a pause, and a success ends it. */
     IdRange allocate(String tag, long wanted, long startAbove) {
         try {
             Opened mine = opened();

@@ -17,7 +17,7 @@ import java.util.Optional;
 import javax.sql.DataSource;
 
 /**
- * Where the tables of ids are. Immutable.
+ * Where the tables of IDs are. Immutable.
  *
  * @param schema the user's setting
  * @param ifVanished the message if the database is gone once its last connection is closed; empty if it always stays

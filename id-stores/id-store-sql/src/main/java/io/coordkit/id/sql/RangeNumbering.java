@@ -4,7 +4,7 @@ import io.coordkit.CoordException.Kind;
 import io.coordkit.id.IdRange;
 import io.coordkit.id.IdUnavailableException;
 
-/** Calculates ranges of ids from the numbers in a database row. Immutable. */
+/** Calculates ranges of IDs from the numbers in a database row. Immutable. */
 interface RangeNumbering {
 
     /** The numeric columns of one row. {@code version} is 0 if the table has no such column. */
@@ -19,8 +19,8 @@ interface RangeNumbering {
     /**
      * Returns the range that follows the last range recorded in the row.
      *
-     * @param wanted the least number of ids, if the numbering allows ranges of different sizes
-     * @throws IdUnavailableException if the ids are used up or the row is invalid
+     * @param wanted the least number of IDs, if the numbering allows ranges of different sizes
+     * @throws IdUnavailableException if the IDs are used up or the row is invalid
      */
     IdRange next(String tag, Row row, long wanted);
 
@@ -36,9 +36,9 @@ interface RangeNumbering {
     /**
      * Ranges of one database, which follow each other without gaps.
      *
-     * @param step the number of ids per range for new tags
-     * @param lead the difference between the next id and {@code max_id}: 1 if {@code max_id} is the last allocated id,
-     *     0 if it is the next id
+     * @param step the number of IDs per range for new tags
+     * @param lead the difference between the next ID and {@code max_id}: 1 if {@code max_id} is the last allocated ID,
+     *     0 if it is the next ID
      */
     record Dense(int step, int lead) implements RangeNumbering {
         @Override
@@ -68,7 +68,7 @@ interface RangeNumbering {
                 throw IdUnavailableException.lasting(
                         tag, "its ids are used up: max_id is " + row.maxId + " and the step is " + row.step);
             }
-            // In Leaf's table, max_id is the next id and normally starts at 1. A user may have stored a 0, but ids must
+            // In Leaf's table, max_id is the next ID and normally starts at 1. A user may have stored a 0, but IDs must
             // be at least 1.
             long first = Math.max(1, row.maxId + lead);
             return new IdRange(first, first + (wanted > room ? row.step : Math.max(wanted, row.step)));
@@ -94,9 +94,9 @@ interface RangeNumbering {
      * Ranges of one database in a group. The databases take turns: each one allocates every {@code limit}-th range. The
      * column {@code step} holds the distance from the start of one range of this database to the start of its next one.
      * This is like MySQL's {@code auto_increment_increment}. A client with other settings expects another distance, and
-     * refuses the row.
+     * rejects the row.
      *
-     * @param step the number of ids per range
+     * @param step the number of IDs per range
      * @param number the number of this database, from 1
      * @param limit the greatest possible number of databases
      */

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The operations on the database tables that record which ranges of ids were allocated. Each statement commits by
+ * The operations on the database tables that record which ranges of IDs were allocated. Each statement commits by
  * itself. Thread-safe.
  */
 interface RangeTable {
@@ -30,13 +30,13 @@ interface RangeTable {
      * caller then tries again.
      *
      * @param startAbove a new tag starts above this ID, and above its counters in the database's other ID tables
-     * @throws IdUnavailableException if the tag's ids are used up or its row is invalid
+     * @throws IdUnavailableException if the tag's IDs are used up or its row is invalid
      */
     Optional<IdRange> take(SqlSession session, String tag, long wanted, long startAbove) throws SQLException;
 
     /** Takes back the unused end of a range, if no later range was allocated. Returns whether this was possible. */
     boolean giveBack(SqlSession session, String tag, IdRange tail) throws SQLException;
 
-    /** Reads how far the ids of a tag are allocated; empty if the tag has no row. */
+    /** Reads how far the IDs of a tag are allocated; empty if the tag has no row. */
     Optional<RangeCounter> counter(SqlSession session, String tag) throws SQLException;
 }

@@ -9,7 +9,7 @@ import java.sql.SQLException;
 import java.util.Optional;
 
 /**
- * Refuses a tag if a sequence of its tables is faulty. The other tags keep working. All methods only read, and throw an
+ * Rejects a tag if a sequence of its tables is faulty. The other tags keep working. All methods only read, and throw an
  * {@link IdUnavailableException} with the statements that correct the sequence.
  */
 final class SequenceChecks {

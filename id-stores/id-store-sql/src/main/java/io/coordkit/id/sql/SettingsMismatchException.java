@@ -3,7 +3,7 @@ package io.coordkit.id.sql;
 import io.coordkit.id.IdUnavailableException;
 
 /**
- * Thrown if a row was written with other settings than those of this client. If the client used the row, the same ids
+ * Thrown if a row was written with other settings than those of this client. If the client used the row, the same IDs
  * could be allocated twice.
  */
 final class SettingsMismatchException extends IdUnavailableException {

@@ -26,29 +26,29 @@ import java.util.Set;
 import javax.sql.DataSource;
 
 /**
- * Allocates ranges of ids from a table in a PostgreSQL, MySQL, MariaDB or H2 database. Any number of processes can
- * share the table. Each tag is the name of a sequence of ids and has its own row.
+ * Allocates ranges of IDs from a table in a PostgreSQL, MySQL, MariaDB or H2 database. Any number of processes can
+ * share the table. Each tag is the name of a sequence of IDs and has its own row.
  *
  * <p>{@link SqlRangeTable} lists the supported kinds of tables: the classic
- * {@code id_generator (id, biz_type, max_id, step, version)}, the table {@code leaf_alloc} of the id server Leaf, or
+ * {@code id_generator (id, biz_type, max_id, step, version)}, the table {@code leaf_alloc} of the ID server Leaf, or
  * auto-increment columns. An existing table with these columns can be used without a change. The first range of a new
  * tag starts at 1, and its row is created then. If a table of another kind has that tag, the first range starts above
  * its counter instead.
  *
  * <p>Settings in addition to {@code store = jdbc:...}: {@code user}, {@code password} or {@code password-file},
- * {@code schema}, {@code step} (the number of ids per range for new tags, default 1000) and {@code table}
+ * {@code schema}, {@code step} (the number of IDs per range for new tags, default 1000) and {@code table}
  * ({@code id-generator}, the default, {@code leaf-alloc} or {@code auto-increment}).
  *
- * <p><b>Promised:</b> no id is in two ranges, and the ranges of a tag ascend. A range is returned only after the
+ * <p><b>Promised:</b> no ID is in two ranges, and the ranges of a tag ascend. A range is returned only after the
  * database has confirmed it. If the confirmation is lost, the caller gets an exception, and the database may have
  * allocated the range or not. The next call reads the row again and continues from there. So no range is returned
- * twice, but the ids of the lost range may never be issued.
+ * twice, but the IDs of the lost range may never be issued.
  *
- * <p><b>Not promised:</b> there can be gaps between ids. Ids can repeat if a row is deleted, its {@code max_id} is
+ * <p><b>Not promised:</b> there can be gaps between IDs. IDs can repeat if a row is deleted, its {@code max_id} is
  * lowered, or an old backup is restored.
  *
  * <p>Tags are case-sensitive. The collation of an existing column may ignore case, so that {@code Order} and
- * {@code order} cannot both have a row. Then the tag that comes second is refused, and the two never share ids.
+ * {@code order} cannot both have a row. Then the tag that comes second is rejected, and the two never share IDs.
  *
  * <p><b>How.</b> Each call reads the row, then updates it only if its {@code version} is still the same. The table
  * {@code leaf_alloc} has no version, so {@code max_id} is compared instead. If another client has changed the row, the
@@ -127,8 +127,8 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
      * Opens an allocator and checks the database at once.
      *
      * @throws ConfigurationException if the database could lose committed data (H2 without {@code WRITE_DELAY=0}, or
-     *     PostgreSQL with {@code synchronous_commit} off), has no such table, or refuses the account. The message says what to
-     *     do
+     *     PostgreSQL with {@code synchronous_commit} off), has no such table, or rejects the account. The message says
+     *     what to do
      * @throws BackendUnreachableException if the database does not answer
      */
     public static RangeAllocator using(DataSource dataSource, SqlRangeOptions options) {

@@ -28,17 +28,17 @@ import java.util.function.LongSupplier;
 import javax.sql.DataSource;
 
 /**
- * Allocates ranges of ids from several independent databases, so that ids are available even if some of them are down.
+ * Allocates ranges of IDs from several independent databases, so that IDs are available even if some of them are down.
  * Each database has a number from 1 to a fixed limit. The databases take turns: with a limit of 4, database 1 allocates
  * the 1st, 5th and 9th range. Each database uses its own table {@code id_generator}.
  *
- * <p><b>Promised:</b> no id is in two ranges, even if the ranges come from different databases or a database was added
+ * <p><b>Promised:</b> no ID is in two ranges, even if the ranges come from different databases or a database was added
  * later. Ranges are available as long as one database answers.
  *
  * <p><b>Not promised:</b> the ranges do not ascend. Calls use one database after the other, and a database that is new
- * or was down allocates lower ids than the others. Generators that promise a strict order refuse this allocator.
+ * or was down allocates lower IDs than the others. Generators that promise a strict order reject this allocator.
  *
- * <p><b>Settings that must never change:</b> the limit, the step (the number of ids per range) and the number of each
+ * <p><b>Settings that must never change:</b> the limit, the step (the number of IDs per range) and the number of each
  * database. They must also be the same in all clients. To detect a mistake, the column {@code step} of each row holds
  * the limit multiplied by the step. If a row in any reachable database has another value, calls for this tag fail.
  *
@@ -71,7 +71,7 @@ public final class SqlRangeGroup implements RangeAllocator, CounterSource {
      * Creates a group without databases.
      *
      * @param limit the greatest number of databases that there can ever be, 1 to 1,024. A high limit has no
-     *     disadvantage except larger ids
+     *     disadvantage except larger IDs
      * @param options the options for each database. All ranges have the size {@code step}, and the table must be
      *     {@code ID_GENERATOR}
      */
@@ -87,8 +87,8 @@ public final class SqlRangeGroup implements RangeAllocator, CounterSource {
 
     /**
      * Adds a database, which may be down at the moment. For a tag without a row, the database starts with the lowest
-     * ids. If the tag already has ids from a time when there was only one database, create its row first as described
-     * in {@code docs/reference/ids.md}. Otherwise old ids repeat.
+     * IDs. If the tag already has IDs from a time when there was only one database, create its row first as described
+     * in {@code docs/reference/ids.md}. Otherwise old IDs repeat.
      *
      * @param number 1 to the limit; the same for this database in every process
      * @throws IllegalArgumentException if the number is out of range or already used
@@ -144,7 +144,7 @@ public final class SqlRangeGroup implements RangeAllocator, CounterSource {
                 return member.allocate(tag, wanted, startAbove);
             } catch (SettingsMismatchException e) {
                 checkedTags.remove(tag);
-                throw e; // with wrong settings, the other databases could return ids that other clients already have
+                throw e; // with wrong settings, the other databases could return IDs that other clients already have
             } catch (CoordException e) {
                 failure = failure == null ? e : failure;
                 if (Thread.currentThread().isInterrupted()) {
@@ -160,7 +160,7 @@ public final class SqlRangeGroup implements RangeAllocator, CounterSource {
     }
 
     /**
-     * Always returns false. A row records where its next range starts, but not where the last one ended, so no ids can
+     * Always returns false. A row records where its next range starts, but not where the last one ended, so no IDs can
      * be returned.
      */
     @Override

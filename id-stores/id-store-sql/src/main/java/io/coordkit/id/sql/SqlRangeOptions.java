@@ -4,9 +4,9 @@ import io.coordkit.config.Settings;
 import io.coordkit.config.internal.SegmentSetting;
 
 /**
- * How ranges of ids are stored in a database. Immutable.
+ * How ranges of IDs are stored in a database. Immutable.
  *
- * @param step the number of ids per range for new tags, 1 to 1,000,000,000, default 1000. For an existing tag, the step
+ * @param step the number of IDs per range for new tags, 1 to 1,000,000,000, default 1000. For an existing tag, the step
  *     in its row is used. You can change it there at any time, except for {@link SqlRangeTable#AUTO_INCREMENT} and the
  *     databases of a {@link SqlRangeGroup}
  * @param createTable whether to create the table if it does not exist, default true. If false, run

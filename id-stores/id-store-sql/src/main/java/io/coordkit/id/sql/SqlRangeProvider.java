@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
 import javax.sql.DataSource;
 
 /**
- * Opens allocators that reserve ranges of ids in a SQL database. This provider handles {@code jdbc:} URLs.
+ * Opens allocators that reserve ranges of IDs in a SQL database. This provider handles {@code jdbc:} URLs.
  * {@link SqlRangeAllocator} lists the settings.
  *
  * <p>The setting {@code store} can also contain several URLs, separated by white space. They form a

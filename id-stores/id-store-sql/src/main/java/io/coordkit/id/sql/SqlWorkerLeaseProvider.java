@@ -10,7 +10,7 @@ import java.util.Set;
 import javax.sql.DataSource;
 
 /**
- * Lets id generators lease their worker numbers from a SQL database. A worker number is a part of each snowflake id,
+ * Lets ID generators lease their worker IDs from a SQL database. A worker ID is a part of each snowflake ID,
  * and distinguishes the generators that run at the same time. This provider handles {@code jdbc:} URLs.
  *
  * <p>The settings {@code worker-user} and {@code worker-password} are the user and the password for the database.

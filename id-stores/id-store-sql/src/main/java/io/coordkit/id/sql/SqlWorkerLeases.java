@@ -21,21 +21,21 @@ import java.util.Properties;
 import javax.sql.DataSource;
 
 /**
- * Leases worker numbers from the table {@code coordkit_worker_lease} in a PostgreSQL, MySQL, MariaDB or H2 database.
- * Generators of type {@code snowflake} put these numbers into their ids. The table is created if it does not exist. You
- * can also create it with the scripts in {@code io/coordkit/id/sql/tables}.
+ * Leases worker IDs from the table {@code coordkit_worker_lease} in a PostgreSQL, MySQL, MariaDB or H2 database.
+ * Generators of type {@code snowflake} put these worker IDs into their IDs. The table is created if it does not exist.
+ * You can also create it with the scripts in {@code io/coordkit/id/sql/tables}.
  *
- * <p><b>Promised,</b> as long as the database keeps committed data: a worker number has one owner at a time. Generators
- * that were paused or restarted never repeat an id. Only the database's clock is used. If a row is deleted, ids do not
+ * <p><b>Promised,</b> as long as the database keeps committed data: a worker ID has one owner at a time. Generators
+ * that were paused or restarted never repeat an ID. Only the database's clock is used. If a row is deleted, IDs do not
  * repeat either.
  *
- * <p><b>Not promised:</b> ids can repeat if an old backup is restored while generators run, or if a replica answers
+ * <p><b>Not promised:</b> IDs can repeat if an old backup is restored while generators run, or if a replica answers
  * instead of the primary.
  *
  * <p><b>How.</b> A {@code SELECT} reads the rows and the database's clock. An {@code UPDATE} then changes a row only if
  * the row is still the same and the clock has not gone back. Each statement commits by itself, never in a
  * transaction of the caller. A new generator waits up to 10 s for an answer. A renewal waits up to 2 s, so that it can be
- * repeated before the window ends. The window is the time that a generator reserves in advance (10 s by default). If the
+ * retried before the window ends. The window is the time that a generator reserves in advance (10 s by default). If the
  * data source sets a limit of its own, that limit applies; keep it much shorter than the window.
  *
  * <p>The returned sources are thread-safe. They do not close the data source. If the pool is large enough, they keep
@@ -48,11 +48,11 @@ public final class SqlWorkerLeases {
     private SqlWorkerLeases() {}
 
     /**
-     * Opens a source of worker numbers and checks the database at once.
+     * Opens a source of worker IDs and checks the database at once.
      *
      * @throws ConfigurationException if the database could lose committed data (H2 without {@code WRITE_DELAY=0}, or
-     *     PostgreSQL with {@code synchronous_commit} off), refuses the account, or has an unsuitable table. The message says
-     *     what to do
+     *     PostgreSQL with {@code synchronous_commit} off), rejects the account, or has an unsuitable table. The message
+     *     says what to do
      * @throws BackendUnreachableException if the database does not answer
      */
     public static WorkerLeaseSource using(DataSource dataSource) {

@@ -22,7 +22,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Allocates ranges of ids by auto-increment columns. Each tag has its own table, and each row inserted there stands for
+ * Allocates ranges of IDs by auto-increment columns. Each tag has its own table, and each row inserted there stands for
  * one range. This is the scheme of Flickr's ticket servers (2010). Old rows are deleted, but never the newest one. Some
  * databases calculate the next number from the existing rows when they start, and would otherwise use old numbers
  * again.
@@ -127,7 +127,7 @@ final class TicketTables implements RangeTable {
         return false;
     }
 
-    /** The next id is greater if the database skips numbers. */
+    /** The next ID is greater if the database skips numbers. */
     @Override
     public Optional<RangeCounter> counter(SqlSession session, String tag) throws SQLException {
         Tag row = find(session, tags, tag).orElse(null);

@@ -1,4 +1,4 @@
-/** Ranges of ids and worker numbers in a database. */
+/** Ranges of IDs and worker IDs in a database. */
 @NullMarked
 package io.coordkit.id.sql;
 

@@ -16,8 +16,8 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * Records every id that was read, by worker number, time and sequence number. It stores runs of consecutive ids, so the
- * memory depends on the number of runs and not on the number of ids. Thread-safe for readers of different streams.
+ * Records every ID that was read, by worker ID, time and sequence number. It stores runs of consecutive IDs, so the
+ * memory depends on the number of runs and not on the number of IDs. Thread-safe for readers of different streams.
  */
 final class IdAudit {
     private static final int SEQUENCE_BITS = 12;
@@ -27,7 +27,7 @@ final class IdAudit {
 
     private final Map<Integer, Worker> workers = new ConcurrentHashMap<>();
 
-    /** The ids of one worker number: disjoint runs of positions (time and sequence number), from first to last. */
+    /** The IDs of one worker ID: disjoint runs of positions (time and sequence number), from first to last. */
     static final class Worker {
         private final NavigableMap<Long, Long> runs = new TreeMap<>();
         private long count;
@@ -61,11 +61,11 @@ final class IdAudit {
         return workers.values().stream().mapToLong(Worker::count).sum();
     }
 
-    /** Reads ids to the end of the stream. Fails at the first id that was read before. */
+    /** Reads IDs to the end of the stream. Fails at the first ID that was read before. */
     void read(InputStream in) throws IOException {
         byte[] buffer = new byte[BUFFER];
         for (int length = in.readNBytes(buffer, 0, BUFFER); length > 0; length = in.readNBytes(buffer, 0, BUFFER)) {
-            // Half an id at the end of a killed process's output is ignored.
+            // Half an ID at the end of a killed process's output is ignored.
             add(ByteBuffer.wrap(buffer, 0, length).asLongBuffer());
         }
     }
@@ -74,7 +74,7 @@ final class IdAudit {
         add(LongBuffer.wrap(new long[] {id}));
     }
 
-    /** Adds all ids, one run of consecutive ids at a time. */
+    /** Adds all IDs, one run of consecutive IDs at a time. */
     private void add(LongBuffer ids) {
         while (ids.hasRemaining()) {
             long first = ids.get();
@@ -105,7 +105,7 @@ final class IdAudit {
         return id >> (SEQUENCE_BITS + WORKER_BITS) << SEQUENCE_BITS | (id & SEQUENCE_MASK);
     }
 
-    /** Checks that no id is after the time that the store has reserved for its worker number. */
+    /** Checks that no ID is after the time that the store has reserved for its worker ID. */
     void assertWithin(WorkerTable table, String tag) {
         var records = table.readAll(tag, Duration.ZERO);
         workers.forEach((number, worker) -> assertThat(

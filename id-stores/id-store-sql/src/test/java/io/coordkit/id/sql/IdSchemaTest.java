@@ -28,7 +28,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
-/** Which tables ids use, and which rights their account needs. */
+/** Which tables IDs use, and which rights their account needs. */
 class IdSchemaTest {
     private final String name = "ids_" + UUID.randomUUID().toString().replace("-", "");
     private final String url = Servers.shared().postgreSql().createDatabase(name);

@@ -68,7 +68,7 @@ class LeafTableTest {
         return SqlRangeAllocator.using(dataSource, SqlRangeOptions.DEFAULTS.withTable(table));
     }
 
-    /** Does what a Leaf server does, with the statements of its IDAllocMapper: ids from max - step to max - 1. */
+    /** Does what a Leaf server does, with the statements of its IDAllocMapper: IDs from max - step to max - 1. */
     private IdRange takeAsLeafDoes() {
         return jdbi.inTransaction(handle -> {
             handle.execute("UPDATE leaf_alloc SET max_id = max_id + step WHERE biz_tag = ?", "leaf-segment-test");

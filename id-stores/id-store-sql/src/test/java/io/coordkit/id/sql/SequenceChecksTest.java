@@ -13,7 +13,7 @@ import java.util.UUID;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Test;
 
-/** A sequence that could repeat ids is refused, and the statements in the message correct it. */
+/** A sequence that could repeat IDs is rejected, and the statements in the message correct it. */
 class SequenceChecksTest {
     private static String name() {
         return "sequences_" + UUID.randomUUID().toString().substring(0, 8);

@@ -38,8 +38,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Runs Snowflake generators in separate processes on a real database, and pauses or kills them. Checks every id. In
- * {@code make soak}, they issue 10^9 ids, and are killed 1,000 times. {@code -Dcoordkit.soak.ids} and
+ * Runs Snowflake generators in separate processes on a real database, and pauses or kills them. Checks every ID. In
+ * {@code make soak}, they issue 10^9 IDs, and are killed 1,000 times. {@code -Dcoordkit.soak.ids} and
  * {@code -Dcoordkit.soak.kills} set other numbers.
  */
 @Tag("extended")
@@ -206,7 +206,7 @@ class SnowflakeProcessesTest {
         }
     }
 
-    /** Repeats refused calls, because a busy machine may delay a renewal. Fails if the lease is lost. */
+    /** Retries rejected calls, because a busy machine may delay a renewal. Fails if the lease is lost. */
     private static long next(SnowflakeIds ids) {
         long end = System.nanoTime() + MAX_WAIT.toNanos();
         while (true) {

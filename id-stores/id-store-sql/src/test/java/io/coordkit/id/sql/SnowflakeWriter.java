@@ -16,8 +16,8 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.stream.IntStream;
 
 /**
- * A separate process that writes the ids it gets, eight bytes each. Arguments: URL, tag, window in ms, number of ids (0
- * for no limit), number of threads, ids per call.
+ * A separate process that writes the IDs it gets, eight bytes each. Arguments: URL, tag, window in ms, number of IDs (0
+ * for no limit), number of threads, IDs per call.
  */
 final class SnowflakeWriter {
     private static final long PAUSE_NANOS = 200_000;
@@ -53,7 +53,7 @@ final class SnowflakeWriter {
             try {
                 ids.fill(batch);
             } catch (IdUnavailableException e) {
-                // The ids in the array are used up but not written. The others follow when the store is back.
+                // The IDs in the array are used up but not written. The others follow when the store is back.
                 left.addAndGet(most);
                 continue;
             }

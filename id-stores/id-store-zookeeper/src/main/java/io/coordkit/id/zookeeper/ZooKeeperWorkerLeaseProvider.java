@@ -9,7 +9,7 @@ import java.util.Set;
 import org.apache.curator.framework.CuratorFramework;
 
 /**
- * Lets id generators lease their worker numbers from ZooKeeper. A worker number is a part of each snowflake id, and
+ * Lets ID generators lease their worker IDs from ZooKeeper. A worker ID is a part of each snowflake ID, and
  * distinguishes the generators that run at the same time. This provider handles URIs that begin with {@code zk://},
  * {@code zks://} or {@code zookeeper://}.
  *

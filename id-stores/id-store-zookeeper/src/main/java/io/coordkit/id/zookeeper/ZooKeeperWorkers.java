@@ -30,7 +30,7 @@ import org.apache.zookeeper.data.Stat;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Stores the records of worker numbers in ZooKeeper, one node for each. A second, ephemeral node for each number shows
+ * Stores the records of worker IDs in ZooKeeper, one node for each. A second, ephemeral node for each worker ID shows
  * that the owner is alive, because ZooKeeper deletes this node when the owner's session ends. ZooKeeper reports the
  * leader's clock only as the time of a write, so every read begins with a write. Thread-safe.
  */
@@ -113,9 +113,9 @@ final class ZooKeeperWorkers implements WorkerRecords, WorkerReader {
             int worker = Integer.parseInt(number);
             stored(paths, worker).ifPresent(stored -> records.put(worker, stored.record));
         }
-        // The owners are read after the records. So if another generator takes a number between the two reads, the
-        // number counts as taken. In the opposite order, its new record would be read without its owner, and this
-        // generator could take the number too.
+        // The owners are read after the records. So if another generator takes a worker ID between the two reads, the
+        // worker ID counts as taken. In the opposite order, its new record would be read without its owner, and this
+        // generator could take the worker ID too.
         Set<String> owned = Set.copyOf(curator.getChildren().forPath(paths.owners()));
         return records.entrySet().stream()
                 .map(each -> entry(
@@ -181,7 +181,7 @@ final class ZooKeeperWorkers implements WorkerRecords, WorkerReader {
     }
 
     /**
-     * Returns the operations that make the ephemeral node of a worker number belong to this session. If the new record
+     * Returns the operations that make the ephemeral node of a worker ID belong to this session. If the new record
      * has no owner, they delete the node.
      */
     private List<CuratorOp> ownership(String path, @Nullable WorkerRecord expected, WorkerRecord next)

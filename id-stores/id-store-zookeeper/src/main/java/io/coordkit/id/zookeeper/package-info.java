@@ -1,4 +1,4 @@
-/** Worker numbers in ZooKeeper. */
+/** Worker IDs in ZooKeeper. */
 @NullMarked
 package io.coordkit.id.zookeeper;
 

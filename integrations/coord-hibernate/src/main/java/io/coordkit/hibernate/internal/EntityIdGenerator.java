@@ -73,7 +73,7 @@ public final class EntityIdGenerator implements BeforeExecutionGenerator, Annota
         keepAssigned = annotation.keepAssigned();
     }
 
-    /** Returns what a type variable stands for. For a part of an id, Hibernate 6 names the whole id, or nothing. */
+    /** Returns what a type variable stands for. For a part of an ID, Hibernate 6 names the whole ID, or nothing. */
     private Class<?> mappedType(GeneratorCreationContext context) {
         Property property = context.getProperty();
         if (property != null && !property.isComposite()) {
@@ -105,7 +105,7 @@ public final class EntityIdGenerator implements BeforeExecutionGenerator, Annota
         return assigned;
     }
 
-    /** Returns the entity's id in the cases in which Hibernate would overwrite it without a check. */
+    /** Returns the entity's ID in the cases in which Hibernate would overwrite it without a check. */
     private @Nullable Object unnoticed(SharedSessionContractImplementor session, Object entity) {
         EntityPersister persister = session.getEntityPersister(null, entity);
         if (persister.getIdentifierType() instanceof CompositeType parts) {

@@ -11,7 +11,7 @@ import org.hibernate.mapping.PersistentClass;
 import org.hibernate.mapping.Property;
 import org.jspecify.annotations.Nullable;
 
-/** Stops the start if {@link GeneratedId} is on an attribute that is no id. Hibernate would silently store NULL. */
+/** Stops the start if {@link GeneratedId} is on an attribute that is no ID. Hibernate would silently store NULL. */
 public final class OnlyOnIds implements AttributeBinder<GeneratedId> {
     @Override
     public void bind(
@@ -19,7 +19,7 @@ public final class OnlyOnIds implements AttributeBinder<GeneratedId> {
             MetadataBuildingContext context,
             @Nullable PersistentClass entity,
             Property property) {
-        // The class of one entity's id may be an ordinary value in other entities.
+        // The class of one entity's ID may be an ordinary value in other entities.
         List<String> idClasses = context.getMetadataCollector().getEntityBindingMap().values().stream()
                 .flatMap(each -> each.getIdentifier() instanceof Component id
                         ? Stream.ofNullable(id.getComponentClassName())

@@ -76,7 +76,7 @@ final class ProducerSettings {
         return new ProducerSettings(given, topic, lease);
     }
 
-    /** Copies the settings of another producer. Its id gets an ending, because equal ids would clash in JMX. */
+    /** Copies the settings of another producer. Its ID gets an ending, because equal IDs would clash in JMX. */
     static Map<String, Object> copyForOutbox(Map<?, ?> settings, String ending) {
         Map<String, Object> copy = copy(settings);
         copy.computeIfPresent(CLIENT_ID_CONFIG, (key, id) -> id + "-outbox" + ending);

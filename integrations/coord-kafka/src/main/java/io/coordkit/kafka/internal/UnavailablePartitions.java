@@ -33,10 +33,12 @@ final class UnavailablePartitions {
     /** A function can name any number of topics. */
     private static final int MAX_ENTRIES = 10_000;
 
-    /** Repeats come in bursts. After a recovery, they should not all fail while the first one is on its way. */
+    /** Retries come in bursts. After a recovery, they should not all fail while the first one is on its way. */
     private static final long WAIT_FOR_PROBE = Duration.ofMillis(250).toNanos();
 
-    /** A probe can block its thread, so probes pause. First attempts pause longer, which leaves the probes to repeats. */
+    /**
+     * A probe can block its thread, so probes pause. First attempts pause longer, which leaves the probes to retries.
+     */
     private static final long PAUSE_OF_REPEATS = Duration.ofSeconds(1).toNanos();
 
     private static final long PAUSE_OF_FIRST = Duration.ofSeconds(5).toNanos();

@@ -12,7 +12,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean
 import org.springframework.context.annotation.Bean;
 
 /**
- * Adds a Spring Boot health indicator that reports whether Coordkit's parts can work. It is not in the group
+ * Adds a Spring Boot health indicator that reports whether Coordkit's components can work. It is not in the group
  * {@code liveness}, because a restart does not end the outage of a store.
  */
 @AutoConfiguration(after = CoordkitAutoConfiguration.class)

@@ -36,7 +36,7 @@ public final class ApplicationWork
 
     private final ConfigurableListableBeanFactory beans;
 
-    /** The gates of parts that need not be beans. The application may open and close any number of them. */
+    /** The gates of components that need not be beans. The application may open and close any number of them. */
     private final Set<WorkGate> included = Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
     private final CloseDeadline deadline = new CloseDeadline(Threads.ofOpener());
@@ -84,7 +84,7 @@ public final class ApplicationWork
         }
     }
 
-    /** Closes a part. If the application closes, all parts share one deadline. */
+    /** Closes a component. If the application closes, all components share one deadline. */
     public void closePart(String name, Runnable close) {
         if (isClosing) {
             deadline.close(name, close);

@@ -46,7 +46,7 @@ public final class CallTraces {
                     .contextualName(target)
                     .<T, E>observeChecked(work::run);
         } finally {
-            logged.forEach(MDC::put); // A tracer removes its ids, but later log lines need them.
+            logged.forEach(MDC::put); // A tracer removes its IDs, but later log lines need them.
         }
     }
 }

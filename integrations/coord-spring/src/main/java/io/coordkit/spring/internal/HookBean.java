@@ -11,8 +11,8 @@ import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 
 /**
- * Finds the application's bean of the type {@link StepHook}. That happens late, because the bean may need the parts whose
- * steps it surrounds. Thread-safe.
+ * Finds the application's bean of the type {@link StepHook}. That happens late, because the bean may need the
+ * components whose steps it surrounds. Thread-safe.
  */
 public final class HookBean implements SmartInitializingSingleton {
     public static final String NAME = "coordkitHookBean";

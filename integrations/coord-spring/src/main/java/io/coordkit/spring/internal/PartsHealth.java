@@ -20,10 +20,10 @@ import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.core.env.Environment;
 
 /**
- * The health of an application's locks, ids, coordinators and outbox, for both starters. Thread-safe.
+ * The health of an application's locks, IDs, coordinators and outbox, for both starters. Thread-safe.
  *
  * <p>An application that has switched off Spring Boot's check {@code db} wants to stay up while its database is down.
- * For its ids and coordinators, such an outage is then only a detail, unless a health group includes this check.
+ * For its IDs and coordinators, such an outage is then only a detail, unless a health group includes this check.
  */
 public final class PartsHealth {
     /** The key of a group's members, such as {@code readiness.include}. In a YAML list, an index follows. */
@@ -38,7 +38,7 @@ public final class PartsHealth {
 
     private record Problem(String text, boolean isDatabaseOutage) {}
 
-    /** @param stores those of the parts that the starter has opened */
+    /** @param stores those of the components that the starter has opened */
     public PartsHealth(
             ConfigurableListableBeanFactory beans, Environment environment, Supplier<List<StoreUse>> stores) {
         this.beans = beans;
@@ -46,7 +46,7 @@ public final class PartsHealth {
         this.stores = stores;
     }
 
-    /** Asks only the lock store, and waits for at most a second. The other parts know their state. */
+    /** Asks only the lock store, and waits for at most a second. The other components know their state. */
     public Result check() {
         List<StoreHealth.Result> locks = beans.getBeanProvider(StoreHealth.class).stream()
                 .map(StoreHealth::check)

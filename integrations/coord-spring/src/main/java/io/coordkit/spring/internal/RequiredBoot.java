@@ -13,8 +13,8 @@ public abstract class RequiredBoot implements ApplicationContextInitializer<Conf
 
     /**
      * @param major the first number of the version that the starter is for
-     * @param starter the starter's artifact id
-     * @param other the artifact id of the starter for other versions
+     * @param starter the starter's artifact ID
+     * @param other the artifact ID of the starter for other versions
      */
     protected RequiredBoot(int major, String starter, String other) {
         this.major = major;

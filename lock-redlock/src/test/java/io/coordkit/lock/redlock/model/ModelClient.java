@@ -8,7 +8,7 @@ import java.util.List;
  *
  * @param phase what it is doing
  * @param value the value that it proposes or holds; 0 when idle
- * @param sentAt when it sent that proposal, or the last renewal that a majority has confirmed
+ * @param sentAt when it sent that proposal, or the last renewal that a quorum has confirmed
  * @param renewingSince when it sent the current renewal, or {@link #NOT_RENEWING}
  * @param highest the highest value that it knows
  * @param past its earlier proposals, whose messages may still arrive

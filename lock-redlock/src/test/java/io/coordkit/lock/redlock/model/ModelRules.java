@@ -5,7 +5,7 @@ package io.coordkit.lock.redlock.model;
  *
  * @param delayedRestart a node that has lost its data does not vote until the max TTL has passed
  * @param highWater a node votes only for values above all values that it has voted for
- * @param oneValue a majority consists of votes for the same value
+ * @param oneValue a quorum consists of votes for the same value
  * @param withdrawByValue a withdrawal removes only the vote for its own value
  * @param skew how far the second client's clock is behind the first's, in values
  */

@@ -57,7 +57,7 @@ public final class OrderFeed implements CoordObserver, AutoCloseable {
     /** Whether anybody watches. Only the thread of this feed writes it. */
     private volatile boolean isWatched;
 
-    /** @param gidPrefix the text before the order number in the id of an order's transaction */
+    /** @param gidPrefix the text before the order number in the ID of an order's transaction */
     public OrderFeed(String gidPrefix, InstantSource clock) {
         this.gidPrefix = gidPrefix;
         this.clock = clock;

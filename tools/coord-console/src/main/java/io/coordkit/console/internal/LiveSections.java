@@ -22,11 +22,11 @@ public final class LiveSections {
     private LiveSections() {}
 
     /**
-     * Returns the sections for the configured parts, in the order of the page's tabs. Does not ask any store.
+     * Returns the sections for the configured components, in the order of the page's tabs. Does not ask any store.
      *
      * <p>Create each section inside a plain loop or {@code if} over {@code parts.all(Tcc.class)} or another type of
-     * {@code coord-api}. Then its class is loaded only if the application has that part, and so its module. A method
-     * reference would load the class in every application.
+     * {@code coord-api}. Then its class is loaded only if the application has that component, and so its module. A
+     * method reference would load the class in every application.
      */
     public static List<Section> of(LiveParts parts) {
         List<Section> sections = new ArrayList<>();
@@ -45,7 +45,7 @@ public final class LiveSections {
             sections.addAll(List.of(section, section.backlog()));
         }
 
-        // Locks and ids
+        // Locks and IDs
         List<LockClient> locks = parts.all(LockClient.class);
         for (int i = 0; i < locks.size(); i++) {
             sections.add(LockSection.of(locks.get(i), i + 1));

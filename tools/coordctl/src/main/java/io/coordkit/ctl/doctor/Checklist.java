@@ -49,7 +49,7 @@ final class Checklist {
         return List.copyOf(findings);
     }
 
-    /** Whether this list is about a store of that part, and has found that the store cannot be opened. */
+    /** Whether this list is about a store of that component, and has found that the store cannot be opened. */
     boolean isUnusableFor(String whole) {
         return (part.equals(whole) || part.startsWith(whole + ".floor"))
                 && findings.stream()
@@ -67,7 +67,7 @@ final class Checklist {
         return answer.toCompletableFuture().get(timeout.toMillis(), TimeUnit.MILLISECONDS);
     }
 
-    /** Runs the code that reads the settings of a part and checks them. */
+    /** Runs the code that reads the settings of a component and checks them. */
     void read(Check all) {
         attempt(VALUES, all, reason -> split(Level.PROBLEM, reason));
     }

@@ -12,7 +12,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One store, as one part of the application uses it.
+ * One store, as one component of the application uses it.
  *
  * @param part the name after {@code coordkit.}, such as {@code ids.order}
  * @param uri may contain a password

@@ -21,7 +21,9 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
-/** Checks a SQL database, in a session of the part's own account, because accounts can have settings of their own. */
+/**
+ * Checks a SQL database, in a session of the component's own account, because accounts can have settings of their own.
+ */
 final class DatabaseChecks {
     private static final int MAX_IDLE_SECONDS = 3_600;
     private static final int XA_CONNECTIONS = 32;

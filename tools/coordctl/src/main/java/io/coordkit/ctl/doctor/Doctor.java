@@ -35,8 +35,8 @@ public final class Doctor {
     }
 
     /**
-     * Returns the findings about the settings, and then those of each store. A finding that applies to several parts
-     * appears once.
+     * Returns the findings about the settings, and then those of each store. A finding that applies to several
+     * components appears once.
      *
      * @param timeout the maximum wait for one answer
      * @throws ConfigurationException if the application has no settings of Coordkit
@@ -67,7 +67,7 @@ public final class Doctor {
         return merged(doctor.lists);
     }
 
-    /** The start would only repeat that a store is unusable, and would wait for it with its own time limits. */
+    /** The start would only repeat that a store is unusable, and would wait for it with its own timeouts. */
     private void dryRun(String part, Checklist.Check start) {
         if (lists.stream().noneMatch(list -> list.isUnusableFor(part))) {
             Checklist list = list(part, SETTINGS);

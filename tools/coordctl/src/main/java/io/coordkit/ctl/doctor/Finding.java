@@ -6,7 +6,7 @@ import java.util.Locale;
 /**
  * The result of one check. It contains no secrets.
  *
- * @param parts the parts of the application to which it applies, such as {@code locks} and {@code ids.order}
+ * @param parts the components of the application to which it applies, such as {@code locks} and {@code ids.order}
  * @param remedy empty if the level is {@code OK}
  * @param isUnanswered whether the problem is that the store does not answer
  */

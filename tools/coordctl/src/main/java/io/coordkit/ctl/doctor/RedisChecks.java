@@ -38,7 +38,7 @@ final class RedisChecks {
 
     static void run(ConfiguredStore store, Checklist list)
             throws InterruptedException, ExecutionException, TimeoutException {
-        // Ids ignore the query in the URI of a single server.
+        // IDs ignore the query in the URI of a single server.
         RedisAddress address = store.use() == Use.LOCKS || store.uri().matches("(?is)rediss?\\+.*")
                 ? RedisAddress.parse(store.uri())
                 : ServerUris.parse(store.uri(), "Redis URI");
@@ -135,7 +135,7 @@ final class RedisChecks {
         }
     }
 
-    /** @param own the beginning of the part's keys and channels, without the application's prefix */
+    /** @param own the beginning of the component's keys and channels, without the application's prefix */
     void rights(String own) {
         String keys = store.prefix().key(own) + "*";
         String remedy = "Give the user the rights ~" + keys + " &" + keys

@@ -15,7 +15,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
-/** Checks the settings of one part, without a connection. */
+/** Checks the settings of one component, without a connection. */
 final class SettingsChecks {
     private static final String POOL = "spring.datasource.";
     private static final List<String> POOL_SIZES =

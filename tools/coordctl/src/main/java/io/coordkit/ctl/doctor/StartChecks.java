@@ -7,7 +7,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.regex.Pattern;
 
-/** Runs the first step of the application's own start for one part, so the two cannot disagree. */
+/** Runs the first step of the application's own start for one component, so the two cannot disagree. */
 final class StartChecks {
     private static final Pattern REMOTE =
             Pattern.compile("coordkit\\.[^.]+\\.(participants|destinations|endpoints)\\..*");
@@ -36,7 +36,7 @@ final class StartChecks {
         return () -> PartOpener.check(ServiceDescription.of(values));
     }
 
-    /** Checks the keys that belong to no part. */
+    /** Checks the keys that belong to no component. */
     static void others(ApplicationSettings application) {
         PartOpener.check(ServiceDescription.of(application.outsideParts()));
     }

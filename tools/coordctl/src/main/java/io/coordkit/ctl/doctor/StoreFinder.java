@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /** Finds the stores in the settings of an application. */
 final class StoreFinder {
-    /** As the ids read several databases: a parameter of a URL may contain blanks too. */
+    /** As the IDs read several databases: a parameter of a URL may contain blanks too. */
     static final String BETWEEN_URLS = "(?<!\\s)\\s++(?=jdbc:|-(\\s|$))";
 
     private final ApplicationSettings application;
@@ -20,7 +20,7 @@ final class StoreFinder {
         this.application = application;
     }
 
-    /** The names of all parts that have settings, such as {@code locks} and {@code ids.order}. */
+    /** The names of all components that have settings, such as {@code locks} and {@code ids.order}. */
     List<String> parts() {
         return Stream.of(
                         Stream.of("locks"),
@@ -33,7 +33,7 @@ final class StoreFinder {
                 .toList();
     }
 
-    /** @throws io.coordkit.ConfigurationException if a setting of the part is missing, or cannot be resolved */
+    /** @throws io.coordkit.ConfigurationException if a setting of the component is missing, or cannot be resolved */
     List<ConfiguredStore> of(String part) {
         Settings settings = application.part(part);
         if (part.startsWith("two-phase.databases.")) {

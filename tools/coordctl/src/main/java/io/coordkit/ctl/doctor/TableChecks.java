@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 
-/** Checks the tables of one part, and the rights on them. Writes are tried with a condition that no row meets. */
+/** Checks the tables of one component, and the rights on them. Writes are tried with a condition that no row meets. */
 final class TableChecks {
     /** Other software may have defined these tables, so the start does not compare them with the scripts. */
     private static final List<String> COUNTERS = List.of("id_generator", "leaf_alloc");
@@ -143,7 +143,7 @@ final class TableChecks {
         for (String name : names) {
             list.check(name, "The table fits, and the account may use it", () -> table(part, name));
         }
-        // The tables of the sagas' engine, and those of outside calls, are not beside every guard.
+        // The tables of the sagas' engine, and those of external calls, are not beside every guard.
         if (store.use() != Use.PARTICIPANTS) {
             part.tables().stream()
                     .filter(part::isOptional)
@@ -152,7 +152,7 @@ final class TableChecks {
         }
     }
 
-    /** The part also starts without this table, so a fault is only a warning. */
+    /** The component also starts without this table, so a fault is only a warning. */
     private void optional(SchemaPart part, String name) throws SQLException {
         try {
             reportChanges(part, TableCatalog.of(sql, schema).check(sql, name, part.owner()));

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * after their parent has ended. Elsewhere, a child is known only if a {@link #scan} has seen it with its parent.
  * The same applies to a child that starts a session of its own, as daemons do.
  *
- * <p>A small shell, the guard, reads the ids of these processes from a pipe. If coordctl is killed, the pipe closes,
+ * <p>A small shell, the guard, reads the IDs of these processes from a pipe. If coordctl is killed, the pipe closes,
  * and the guard kills them.
  */
 final class JobProcesses implements AutoCloseable {

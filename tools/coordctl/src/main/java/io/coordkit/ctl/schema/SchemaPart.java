@@ -15,7 +15,7 @@ import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Collectors;
 
-/** The parts that have tables, by their names on the command line. */
+/** The components that have tables, by their names on the command line. */
 public enum SchemaPart {
     LOCKS(SqlLocks.class),
     IDS(SqlRangeAllocator.class),
@@ -36,12 +36,12 @@ public enum SchemaPart {
         return owner;
     }
 
-    /** The names of the part's tables, which are the same on all databases. */
+    /** The names of the component's tables, which are the same on all databases. */
     public List<String> tables() {
         return scripts(DatabaseKind.POSTGRESQL).tables();
     }
 
-    /** The names of the tables without which the part cannot start. */
+    /** The names of the tables without which the component cannot start. */
     public List<String> neededTables() {
         return tables().stream().filter(table -> !isOptional(table)).toList();
     }

@@ -36,7 +36,8 @@ final class ActiveProfiles {
     }
 
     /**
-     * Refuses an active profile without any settings if a similar one has some. Spring Boot would continue without them.
+     * Rejects an active profile without any settings if a similar one has some. Spring Boot would continue without
+     * them.
      *
      * @param documents all that were read, whether they apply or not
      */

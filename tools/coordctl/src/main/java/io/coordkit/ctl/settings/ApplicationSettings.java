@@ -25,9 +25,9 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;
 
 /**
- * The settings of an application, in the form that {@link io.coordkit.Coordkit} reads. A part is the name after
- * {@code coordkit.}, such as {@code locks}, {@code tcc}, {@code two-phase} or {@code ids.order}. Each part is resolved
- * only when a command asks for it, so a missing variable in one part does not disturb the others.
+ * The settings of an application, in the form that {@link io.coordkit.Coordkit} reads. A component is the name after
+ * {@code coordkit.}, such as {@code locks}, {@code tcc}, {@code two-phase} or {@code ids.order}. Each component is
+ * resolved only when a command asks for it, so a missing variable in one component does not disturb the others.
  */
 public final class ApplicationSettings {
     /** What coordctl never uses. These values often come from variables that only the application has. */
@@ -47,7 +47,7 @@ public final class ApplicationSettings {
     private final Set<String> ignored;
     private final Set<String> keys = new TreeSet<>();
 
-    /** The keys that the application refuses if it does not know them. */
+    /** The keys that the application rejects if it does not know them. */
     private final Set<String> mustBeKnown = new TreeSet<>();
 
     private final @Nullable String uri;
@@ -130,18 +130,18 @@ public final class ApplicationSettings {
     /**
      * Returns the address that {@code --uri} gives. If its scheme fits, it is already in the settings as
      * {@code locks.uri}, and as the {@code log} of {@code tcc}. If only {@code two-phase} has settings, it is the
-     * {@code log} of that part instead. It is the {@code database} of sagas and the outbox if these have settings.
+     * {@code log} of that component instead. It is the {@code database} of sagas and the outbox if these have settings.
      */
     public Optional<String> uri() {
         return Optional.ofNullable(uri);
     }
 
-    /** Whether the part has any setting. */
+    /** Whether the component has any setting. */
     public boolean has(String part) {
         return !names(part).isEmpty();
     }
 
-    /** Returns the names directly below a part, such as the tags below {@code ids}. */
+    /** Returns the names directly below a component, such as the tags below {@code ids}. */
     public Set<String> names(String part) {
         String start = "coordkit." + part + ".";
         Set<String> below =
@@ -152,11 +152,11 @@ public final class ApplicationSettings {
     }
 
     /**
-     * Returns the settings of a part, with the defaults from {@code coordkit.schema} and {@code coordkit.key-prefix}.
-     * Addresses such as {@code app:database} are replaced by real ones. Do not call {@code refuseUnread}, because
-     * coordctl needs only some of the keys.
+     * Returns the settings of a component, with the defaults from {@code coordkit.schema} and
+     * {@code coordkit.key-prefix}. Addresses such as {@code app:database} are replaced by real ones. Do not call
+     * {@code refuseUnread}, because coordctl needs only some of the keys.
      *
-     * @throws ConfigurationException if a value of this part cannot be resolved
+     * @throws ConfigurationException if a value of this component cannot be resolved
      */
     public Settings part(String part) {
         Map<String, String> values = values(part);
@@ -166,9 +166,9 @@ public final class ApplicationSettings {
     }
 
     /**
-     * As {@link #part}, for a command that cannot work without the part.
+     * As {@link #part}, for a command that cannot work without the component.
      *
-     * @throws ConfigurationException if the part has no settings; the message says how to give them
+     * @throws ConfigurationException if the component has no settings; the message says how to give them
      */
     public Settings require(String part) {
         if (!has(part)) {
@@ -194,14 +194,17 @@ public final class ApplicationSettings {
         return keysOfUri.contains(key) ? uri() : sources.get(key);
     }
 
-    /** Returns the full keys of a part. */
+    /** Returns the full keys of a component. */
     public List<String> keys(String part) {
         return keys.stream()
                 .filter(key -> key.startsWith("coordkit." + part + "."))
                 .toList();
     }
 
-    /** Returns the settings for all parts, and the keys of no part that the starter does not know, without values. */
+    /**
+     * Returns the settings for all components, and the keys of no component that the starter does not know, without
+     * values.
+     */
     public Map<String, String> outsideParts() {
         Map<String, String> others = new TreeMap<>();
         mustBeKnown.stream()

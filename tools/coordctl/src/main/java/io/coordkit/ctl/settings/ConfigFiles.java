@@ -89,7 +89,7 @@ final class ConfigFiles {
                 ignored);
         if (looksAround && given.get(LOCATION).isEmpty()) {
             new NearbyFiles(loader.locations).find(loader.profiles).forEach(loader::addPossible);
-            ActiveProfiles.active(loader.sources()); // refuses if one of these files chooses other profiles
+            ActiveProfiles.active(loader.sources()); // fails if one of these files chooses other profiles
         }
         return loader.sources();
     }

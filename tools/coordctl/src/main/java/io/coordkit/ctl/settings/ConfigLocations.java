@@ -15,7 +15,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Finds the files for a location of Spring Boot, such as {@code optional:file:./site/}. Refuses every location whose
+ * Finds the files for a location of Spring Boot, such as {@code optional:file:./site/}. Rejects every location whose
  * content it cannot know. In all results, later files win.
  *
  * @param named the files of {@code --config}

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
  * Looks keys up, and replaces placeholders such as {@code ${NAME:default}}.
  *
  * @param all the first source that has a key wins. If the application may lack that source, a key with another value
- *     than in the certain sources is refused
+ *     than in the certain sources is rejected
  * @param profiles the active ones
  */
 record ConfigSources(List<ConfigSource> all, List<String> profiles) {

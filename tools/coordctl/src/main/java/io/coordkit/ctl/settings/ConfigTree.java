@@ -18,7 +18,7 @@ import java.util.stream.Stream;
 final class ConfigTree {
     private ConfigTree() {}
 
-    /** A file that cannot be read, such as a keystore, is refused only if a command needs its key. */
+    /** A file that cannot be read, such as a keystore, is rejected only if a command needs its key. */
     static List<ConfigSource> read(Path folder, Set<String> ignored) {
         Map<String, String> values = new HashMap<>();
         List<ConfigSource> sources = new ArrayList<>();

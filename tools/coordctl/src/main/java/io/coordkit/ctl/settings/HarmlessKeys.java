@@ -4,7 +4,7 @@ import java.util.regex.Pattern;
 
 /**
  * The settings of Spring's clients that change neither the server, the database nor the schema, or that
- * {@link SpringClients} follows. coordctl refuses all others. Keys have only their letters and digits here.
+ * {@link SpringClients} follows. coordctl rejects all others. Keys have only their letters and digits here.
  */
 final class HarmlessKeys {
     /** Times, sizes and switches, by the words that pools and drivers use for them. */

@@ -40,12 +40,14 @@ final class RelaxedKeys {
 
     private RelaxedKeys() {}
 
-    /** Whether the key looks like one of Coordkit's. Only the start knows whether its part reads it. */
+    /** Whether the key looks like one of Coordkit's. Only the start knows whether its component reads it. */
     static boolean isKnown(String key) {
         return KNOWN.containsValue(lastWord(key)) || DECLARED.matcher(key).matches();
     }
 
-    /** Returns the last words of the parts' settings with such a type, without those for calls between services. */
+    /**
+     * Returns the last words of the components' settings with such a type, without those for calls between services.
+     */
     private static Set<String> words(String type) {
         return DeclaredSettings.all().entrySet().stream()
                 .filter(row -> row.getValue().help().type().matches(type))

@@ -14,7 +14,7 @@ import java.util.stream.Stream;
 
 /**
  * Replaces an address such as {@code app:database} by the address, the account and the schema that Spring Boot gives to
- * that client. Refuses the client if it has a setting that is not among the {@link HarmlessKeys}.
+ * that client. Rejects the client if it has a setting that is not among the {@link HarmlessKeys}.
  */
 final class SpringClients {
     private static final String DATABASE = "spring.datasource.";

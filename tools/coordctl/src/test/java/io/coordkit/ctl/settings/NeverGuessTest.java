@@ -16,7 +16,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What could change the store, the schema or the prefix is followed, or refused with a remedy that works. */
+/** What could change the store, the schema or the prefix is followed, or rejected with a remedy that works. */
 class NeverGuessTest {
     private static final String REDIS = "coordkit.locks.uri=app:redis\nspring.data.redis.host=r\n";
     private static final String DATABASE =

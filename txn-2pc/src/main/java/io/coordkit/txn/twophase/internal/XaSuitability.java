@@ -19,7 +19,7 @@ public final class XaSuitability {
 
     private XaSuitability() {}
 
-    /** Refuses READ UNCOMMITTED. */
+    /** Rejects READ UNCOMMITTED. */
     public static void requireIsolation(int isolation, String resource) {
         if (isolation == Connection.TRANSACTION_READ_UNCOMMITTED) {
             throw new ConfigurationException("Database '" + resource + "' uses isolation READ UNCOMMITTED,"
@@ -28,7 +28,9 @@ public final class XaSuitability {
         }
     }
 
-    /** Refuses a read-only connection, and a server that allows no prepared transactions. Returns how many it allows. */
+    /**
+     * Rejects a read-only connection, and a server that allows no prepared transactions. Returns how many it allows.
+     */
     public static int requireOfPostgreSql(Statements sql, String resource) throws SQLException {
         if (sql.connection().isReadOnly()) {
             throw new ConfigurationException("The data source of database '" + resource + "' is read-only, so its"
@@ -45,7 +47,7 @@ public final class XaSuitability {
         return prepared;
     }
 
-    /** Refuses a driver that replaces sessions, a cluster with several writers, and engines without XA. */
+    /** Rejects a driver that replaces sessions, a cluster with several writers, and engines without XA. */
     public static void requireOfMySql(Statements sql, String resource) throws SQLException {
         DriverSessionCheck.requireLasting(sql.connection(), resource);
         Cluster cluster = sql.dialect().traits(sql).cluster();
@@ -114,7 +116,7 @@ public final class XaSuitability {
         return risks;
     }
 
-    /** Refuses a server, and an account that is no administrator. */
+    /** Rejects a server, and an account that is no administrator. */
     public static void requireOfH2(Statements sql, String resource) throws SQLException {
         String url = WrappedUrls.plain(sql.connection().getMetaData().getURL());
         if (url.startsWith("jdbc:h2:tcp:") || url.startsWith("jdbc:h2:ssl:")) {

@@ -78,14 +78,14 @@ public final class BranchCaller {
         Object kind = List.of(call.operation(), attempt == 1, context.nesting().depth());
         FairShares shares =
                 permits.computeIfAbsent(call.participant(), any -> new FairShares(limit, threads.scheduler()));
-        // Repeated calls come from the timer's thread, which must not be kept busy.
+        // Retried calls come from the timer's thread, which must not be kept busy.
         Optional<FairShares.Permit> free =
                 attempt == 1 && !endpoint.mayBlock() ? shares.tryTake(kind) : Optional.empty();
         if (free.isPresent()) {
             made.accept(free.get());
             limit(answer, timeout, called);
         } else {
-            // A repeated try does not queue behind the new ones, because its participant may have reserved by now.
+            // A retried try does not queue behind the new ones, because its participant may have reserved by now.
             shares.request(
                     kind,
                     attempt == 1 ? QueuedCall.maxWait(call, logClock.instant()) : FairShares.NO_LIMIT,

@@ -195,7 +195,7 @@ public final class CoordinatorEngine implements AutoCloseable {
         return commit.isPresent();
     }
 
-    /** Refuses a gid that another kind of transaction has committed. */
+    /** Rejects a gid that another kind of transaction has committed. */
     public void requireSameKind(String gid) {
         DuplicateGidCheck.requireSameKind(runtime, gid);
     }

@@ -18,7 +18,7 @@ import java.util.function.DoubleSupplier;
  *
  * @param participants the participants by name. The map never changes, so recovery finds all participants
  * @param home the name of the transaction log
- * @param identity a random id that distinguishes the log from others of the same name
+ * @param identity a random ID that distinguishes the log from others of the same name
  * @param replaced the marks of lost logs that this log replaces, see {@link StoredLogId#marked}
  * @param membership this coordinator's lease on the log
  * @param maxAttempts how often a confirm or cancel is tried before an operator is needed

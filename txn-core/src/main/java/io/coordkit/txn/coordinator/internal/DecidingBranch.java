@@ -4,7 +4,7 @@ import io.coordkit.internal.sql.RowUpdate;
 
 /** The branch in the log's own database that a {@link LastResourceCommit} asks last. */
 public interface DecidingBranch {
-    /** The branch's id in its transaction. */
+    /** The branch's ID in its transaction. */
     String id();
 
     /**

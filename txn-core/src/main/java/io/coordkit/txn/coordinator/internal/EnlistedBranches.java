@@ -32,7 +32,7 @@ public final class EnlistedBranches {
         this.participants = participants;
     }
 
-    /** The transaction's global id. */
+    /** The transaction's global ID. */
     public String gid() {
         return gid;
     }
@@ -40,8 +40,8 @@ public final class EnlistedBranches {
     /**
      * Adds a branch.
      *
-     * @return the branch's id: 1 for the first branch, 2 for the second, and so on. So if the body runs again, the same
-     *     work gets the same id
+     * @return the branch's ID: 1 for the first branch, 2 for the second, and so on. So if the body runs again, the same
+     *     work gets the same ID
      * @throws IllegalArgumentException if no participant of that name is registered
      */
     public String enlist(String participant, byte[] payload) {
@@ -68,7 +68,7 @@ public final class EnlistedBranches {
         return branches.size() + 1;
     }
 
-    /** Adds a branch that has its id already. */
+    /** Adds a branch that has its ID already. */
     public void add(TxnBranch branch) {
         branches.add(branch);
     }
@@ -77,7 +77,7 @@ public final class EnlistedBranches {
      * Makes this transaction fail, because another transaction had joined it and has failed. Perhaps only a part of the
      * other one's work is done. So this transaction must not commit, even if its body catches the failure.
      *
-     * @param joined the global id (gid) of the other transaction
+     * @param joined the global ID (gid) of the other transaction
      */
     public void fail(String joined, Throwable cause) {
         if (broken == null) {

@@ -36,8 +36,8 @@ import org.slf4j.LoggerFactory;
 /**
  * The first phase of one transaction: asks all branches for their votes, in parallel unless the {@link PrepareOrder}
  * says otherwise. Most transactions have one round of calls. A three-phase commit has two, and the second begins when
- * all branches have answered in the first. A call without an answer is repeated until the deadline. This is safe,
- * because participants recognise repeated calls. The first refusal ends the phase.
+ * all branches have answered in the first. A call without an answer is retried until the deadline. This is safe,
+ * because participants recognise duplicate calls. The first refusal ends the phase.
  *
  * <p>The deadline is measured by a monotonic clock. The transaction log has the same deadline by its own clock, and
  * writes no commit after it. Thread-safe.
@@ -55,7 +55,7 @@ final class FirstPhase {
     private final CoordinatorRuntime runtime;
     private final Thread caller = Thread.currentThread();
     private final CompletableFuture<ProposedDecision> verdict = new CompletableFuture<>();
-    /** The branches that have had their turn and have not voted yes in this round, by their ids. */
+    /** The branches that have had their turn and have not voted yes in this round, by their IDs. */
     private final Map<String, MissingVote> missing = new ConcurrentSkipListMap<>();
 
     private final Set<String> yesVotes = ConcurrentHashMap.newKeySet();
@@ -251,7 +251,7 @@ final class FirstPhase {
                 participant(branch) + " refused: " + AnswerText.forCaller(refused));
     }
 
-    /** One operation that one branch is asked to do. The call is repeated until there is an answer. */
+    /** One operation that one branch is asked to do. The call is retried until there is an answer. */
     private final class Question {
         private final TxnBranch branch;
         private final @Nullable BranchEndpoint endpoint;

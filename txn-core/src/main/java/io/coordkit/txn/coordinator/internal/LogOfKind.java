@@ -33,20 +33,20 @@ import org.slf4j.LoggerFactory;
  * commit, can share a log. This class stores the kind with each decision, and only takes over transactions of the same
  * kind.
  *
- * <p>Some transactions have no kind: the first release wrote them, or the log's table has no column for the kind. If
- * one of their branches has an XA id as its payload, a two-phase commit coordinator takes the transaction over.
+ * <p>Some transactions have no kind: release 1 wrote them, or the log's table has no column for the kind. If
+ * one of their branches has an XA ID as its payload, a two-phase commit coordinator takes the transaction over.
  * Otherwise a coordinator does so if it knows all participants. Thread-safe.
  */
 public class LogOfKind implements TxnLog, LogAccess.Source {
     private static final Logger logger = LoggerFactory.getLogger(LogOfKind.class);
     private static final String TWO_PHASE = "two-phase";
 
-    /** The longest branch qualifier of an XA id. */
+    /** The longest branch qualifier of an XA ID. */
     private static final int XA_BYTES = 64;
 
     /**
-     * The branch qualifier of an XA id. It has three parts, separated by spaces: the branch's id, the name of the
-     * transaction log, and the coordinator with the number of its start. The branch's id has five parts, separated by
+     * The branch qualifier of an XA ID. It has three parts, separated by spaces: the branch's ID, the name of the
+     * transaction log, and the coordinator with the number of its start. The branch's ID has five parts, separated by
      * colons.
      */
     private static final Pattern XA_ID =

@@ -65,7 +65,7 @@ public final class NonBlockingInquiries implements InquiryEndpoint {
 
     private void deliver(Inquiry inquiry, CompletableFuture<InquiryReply> answer) {
         if (answer.isDone()) {
-            return; // the inquiry has timed out
+            return; // the outcome query has timed out
         }
         var unused = CompletableFuture.completedFuture(inquiry)
                 .thenCompose(home::ask)

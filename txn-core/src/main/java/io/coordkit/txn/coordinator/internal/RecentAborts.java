@@ -20,7 +20,7 @@ final class RecentAborts {
 
     private final LongSupplier nanoTime;
     private final ReentrantLock lock = new ReentrantLock();
-    /** The causes by the transaction's id, the oldest first. */
+    /** The causes by the transaction's ID, the oldest first. */
     private final Map<String, Abort> aborts = new LinkedHashMap<>();
 
     private record Abort(AbortCause cause, long nanos) {}

@@ -7,7 +7,7 @@ import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * The runs of transactions that have begun and have no outcome yet. After {@link #close}, new runs are refused.
+ * The runs of transactions that have begun and have no outcome yet. After {@link #close}, new runs are rejected.
  * Thread-safe.
  */
 final class RunningTransactions {
@@ -40,7 +40,7 @@ final class RunningTransactions {
     }
 
     /**
-     * Refuses new calls, aborts the transactions of the running ones, and waits until these calls have ended.
+     * Rejects new calls, aborts the transactions of the running ones, and waits until these calls have ended.
      *
      * @param timeout the longest wait
      * @return false if this was closed before

@@ -38,7 +38,7 @@ import org.slf4j.LoggerFactory;
  * the epoch. Participants then refuse calls with a lower epoch. After such a refusal, the transaction log is asked. If
  * it confirms that another coordinator has taken over, this second phase stops. A cancel is also refused while the
  * branch is reserved with the request of another run. Any other refusal shows a defect, and is logged as an ERROR. The
- * call is repeated after the longest wait of the retry schedule.
+ * call is retried after the longest wait of the retry schedule.
  *
  * <p><b>Giving up.</b> After a limited number of attempts, the transaction is marked for an operator. This happens at
  * once if a branch has already done the opposite of the decision. Thread-safe.
@@ -61,7 +61,7 @@ final class SecondPhase {
 
     private final ConcurrentMap<String, BranchProgress> progress = new ConcurrentSkipListMap<>();
 
-    /** The ids of the branches that have done the opposite of the decision. */
+    /** The IDs of the branches that have done the opposite of the decision. */
     private final Set<String> diverged = ConcurrentHashMap.newKeySet();
 
     private volatile boolean stopped;

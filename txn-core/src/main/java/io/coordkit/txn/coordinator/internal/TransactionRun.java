@@ -37,7 +37,7 @@ public final class TransactionRun implements OpenRun {
     private final FirstPhase phase;
     private final Phase2Wait wait;
 
-    /** The branches that {@link #call} has tried, with or without success, by their ids. */
+    /** The branches that {@link #call} has tried, with or without success, by their IDs. */
     private final Map<String, TxnBranch> called = new HashMap<>();
 
     /** The body can make its calls on other threads. An interrupt of those is not passed on to the caller. */

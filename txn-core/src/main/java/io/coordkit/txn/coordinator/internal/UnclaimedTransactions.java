@@ -104,7 +104,7 @@ final class UnclaimedTransactions {
                         .toList());
         SecondPhase phase =
                 new SecondPhase(known, "", runtime, SecondPhases.UNWATCHED, () -> {}, () -> {}, ended -> {});
-        phase.startAt(2); // participants count deaths only for repeats
+        phase.startAt(2); // participants count deaths only for retries
         return new Left(runtime.nanoTime(), phase);
     }
 }

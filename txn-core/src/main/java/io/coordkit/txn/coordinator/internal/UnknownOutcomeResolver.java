@@ -35,7 +35,7 @@ final class UnknownOutcomeResolver {
     /** How long a new transaction waits until the unknown outcomes are resolved. */
     private static final Duration CALLER_WAIT = Duration.ofSeconds(1);
     /**
-     * The longest time for which new transactions are refused because of unknown outcomes. Some outcomes may take
+     * The longest time for which new transactions are rejected because of unknown outcomes. Some outcomes may take
      * longer, for example if a dead machine has locked a row.
      */
     private static final Duration MAX_REFUSAL = Duration.ofSeconds(30);

@@ -1,6 +1,6 @@
 /**
  * Internal: the coordinator of all kinds of transactions. It asks the branches for their votes, writes the decision to
- * the transaction log, and repeats the second phase until every branch has acknowledged.
+ * the transaction log, and retries the second phase until every branch has acknowledged.
  */
 @NullMarked
 package io.coordkit.txn.coordinator.internal;

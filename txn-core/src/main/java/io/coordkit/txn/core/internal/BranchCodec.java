@@ -18,7 +18,7 @@ import java.util.List;
  *
  * <ul>
  *   <li>the number of branches (4 bytes);
- *   <li>for each branch: its id, its participant and its payload. The id and the participant are each stored as a
+ *   <li>for each branch: its ID, its participant and its payload. The ID and the participant are each stored as a
  *       length (1 byte) and that many ASCII characters. The payload is stored as a length (4 bytes) and that many
  *       bytes.
  * </ul>

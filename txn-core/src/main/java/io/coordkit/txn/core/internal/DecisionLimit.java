@@ -10,7 +10,7 @@ import java.util.Optional;
 
 /**
  * The largest decision that a log can write. A larger decision would fail at every attempt, so the log writes an abort
- * without branches instead. A database may also refuse smaller decisions, because a driver may send two bytes for one
+ * without branches instead. A database may also reject smaller decisions, because a driver may send two bytes for one
  * byte of a payload. Immutable.
  *
  * @param bytes the limit for the encoded branches

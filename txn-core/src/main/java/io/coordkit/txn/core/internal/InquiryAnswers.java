@@ -13,7 +13,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
 import org.jspecify.annotations.Nullable;
 
-/** Answers inquiries from a log, by the rules that {@code LogInquiries} describes. Thread-safe. */
+/** Answers outcome queries from a log, by the rules that {@code LogInquiries} describes. Thread-safe. */
 public final class InquiryAnswers implements InquiryEndpoint {
     private static final String REASON =
             "its coordinator had lost its lease, or its deadline had passed, before the decision";

@@ -35,7 +35,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>If the log does not answer, the lease can run out, and others can then take over the transactions. No decision is
  * lost, because each takeover gives a transaction a higher epoch, and participants refuse calls with the old one. After
- * the lease has run out, {@link #requireLease} refuses new transactions, because their decisions could not be written.
+ * the lease has run out, {@link #requireLease} rejects new transactions, because their decisions could not be written.
  * Renewals have a thread of their own, so that other requests to the log cannot delay them.
  *
  * <p>Thread-safe. Source: Gray and Cheriton, "Leases: An Efficient Fault-Tolerant Mechanism for Distributed File Cache
@@ -286,7 +286,7 @@ public final class LogMembership implements AutoCloseable {
         return replaced;
     }
 
-    /** Why this coordinator refuses new transactions, and what to do. Does not wait. */
+    /** Why this coordinator rejects new transactions, and what to do. Does not wait. */
     public Optional<String> problem() {
         Reading last = reading;
         if (!replaced && !isOver(last)) {

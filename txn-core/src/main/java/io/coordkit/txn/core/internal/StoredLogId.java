@@ -11,9 +11,9 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Supplier;
 
 /**
- * Distinguishes transaction logs that have the same name. Each log has a random id, its identity. The log
- * stores it as the reason of an abort, under a global transaction id that no transaction uses. This entry is written
- * when the identity is first needed. A log decides only once about each id. So all processes on the log get the same
+ * Distinguishes transaction logs that have the same name. Each log has a random ID, its identity. The log
+ * stores it as the reason of an abort, under a global transaction ID that no transaction uses. This entry is written
+ * when the identity is first needed. A log decides only once about each ID. So all processes on the log get the same
  * identity, for as long as the log exists.
  */
 public final class StoredLogId {

@@ -18,7 +18,7 @@ public record TakeoverClaim(String coordinator, @Nullable String kind, Predicate
         TxnNames.coordinator(coordinator);
     }
 
-    /** A claim of transactions of every kind, as the first release makes it. */
+    /** A claim of transactions of every kind, as release 1 makes it. */
     public static TakeoverClaim ofAll(String coordinator) {
         return new TakeoverClaim(coordinator, null, any -> true);
     }

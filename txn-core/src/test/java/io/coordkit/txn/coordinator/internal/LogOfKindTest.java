@@ -22,7 +22,7 @@ import org.junit.jupiter.api.Test;
 
 class LogOfKindTest {
     private static final Duration LONG = Duration.ofMinutes(10);
-    /** As the first release stored it. */
+    /** As release 1 stored it. */
     private static final String XA_ID = "1:mxylhnf5:2:1:um5w orders xa/mxylhfkb";
 
     private final TxnLog log = log();

@@ -31,7 +31,9 @@ final class Coordinator implements AutoCloseable {
     private final List<Transfer> transfers;
     private final Map<String, Saga<String>> definitions = new HashMap<>();
 
-    /** @param arguments the folder of the points, the URLs of database, participant and outside service, and the sagas */
+    /**
+     * @param arguments the folder of the points, the URLs of database, participant and external service, and the sagas
+     */
     Coordinator(String... arguments) {
         Duration longest = Duration.ofMinutes(10);
         points = new Points("coordinator", Path.of(arguments[0]));

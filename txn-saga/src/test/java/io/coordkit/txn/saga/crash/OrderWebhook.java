@@ -99,7 +99,7 @@ final class OrderWebhook implements AutoCloseable {
         cancellation.get();
     }
 
-    /** Returns false if the database wants the transaction to be repeated. */
+    /** Returns false if the database wants the transaction to be retried. */
     private boolean send(PaidOrder order, String payment) {
         try (Connection connection = transactions.getConnection()) {
             connection.setTransactionIsolation(order.isolation());

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.Nullable;
 
-/** The service of a third party, which survives all crashes. It knows repeated calls only by their keys. */
+/** The service of a third party, which survives all crashes. It knows duplicate calls only by their keys. */
 final class OutsideBank implements AutoCloseable {
     private static final int DONE = 200;
     private static final int REFUSED = 409;

@@ -23,7 +23,7 @@ import org.jspecify.annotations.Nullable;
  * another point. Thread-safe.
  */
 final class Points implements WatchedCommits.Watcher {
-    /** The commits between a failed call and its repeat are no points, because they depend on timing. */
+    /** The commits between a failed call and its retry are no points, because they depend on timing. */
     private static final String FAILED = "failed";
 
     private final String process;

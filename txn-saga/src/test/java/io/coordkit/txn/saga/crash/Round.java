@@ -101,7 +101,7 @@ final class Round implements AutoCloseable {
                 .doesNotContainAnyElementsOf(own.texts("SELECT id FROM coordkit_saga WHERE state < 3"));
     }
 
-    /** Only a start that was not committed is repeated. Any other saga must be found by the successor. */
+    /** Only a start that was not committed is retried. Any other saga must be found by the successor. */
     private void succeedCoordinator() {
         try (SagaAdmin admin = Patiently.open(SqlSagas.builder(own.source())::openAdmin)) {
             for (Transfer saga : sagas) {

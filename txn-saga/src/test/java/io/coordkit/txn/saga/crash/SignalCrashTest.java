@@ -162,7 +162,7 @@ class SignalCrashTest {
                 List<String> story = books.texts("SELECT what FROM ledger WHERE payment = '" + payment + "'").stream()
                         .sorted()
                         .toList();
-                // A call that is repeated is rejected again. The application refunds only once then.
+                // A call that is retried is rejected again. The application refunds only once then.
                 softly.assertThat(String.join(" ", story))
                         .as("payment %s of %s", payment, order)
                         .matches("ACCEPTED( REPEATED)* (used|refunded)|DIFFERENT( DIFFERENT)*|TOO_LATE( TOO_LATE)*");

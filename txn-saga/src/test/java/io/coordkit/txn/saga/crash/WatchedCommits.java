@@ -16,7 +16,7 @@ import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** Reports each commit that has written the id of a saga. One object watches one connection. */
+/** Reports each commit that has written the ID of a saga. One object watches one connection. */
 final class WatchedCommits {
     /** Leaves out the write that only renews the ownership. It depends on timing, and changes no progress. */
     private static final Pattern WRITE = Pattern.compile("INSERT INTO|UPDATE .+ SET (?!epoch = \\? WHERE)");

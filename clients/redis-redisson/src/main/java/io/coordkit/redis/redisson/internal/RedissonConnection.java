@@ -87,7 +87,7 @@ public final class RedissonConnection implements RedisConnection {
         });
     }
 
-    /** Makes an ordinary call. Redisson waits for a connection, follows redirects, and repeats the call if needed. */
+    /** Makes an ordinary call. Redisson waits for a connection, follows redirects, and retries the call if needed. */
     private CompletionStage<List<Object>> evalInPool(
             ScriptForm form, String script, List<String> keys, List<String> arguments) {
         RScript scripts = redisson.getScript(StringCodec.INSTANCE);

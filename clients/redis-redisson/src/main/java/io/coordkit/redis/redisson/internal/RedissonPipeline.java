@@ -30,7 +30,7 @@ import org.redisson.connection.ServiceManager;
  * pool for each call.
  *
  * <p>The connection is borrowed from that pool, and is returned as soon as all calls have their answers. This class
- * never waits for a connection, follows no redirect and repeats nothing. In all those cases, the caller makes an
+ * never waits for a connection, follows no redirect and retries nothing. In all those cases, the caller makes an
  * ordinary call of Redisson. Thread-safe.
  */
 final class RedissonPipeline {
@@ -49,7 +49,7 @@ final class RedissonPipeline {
         this.services = manager.getServiceManager();
     }
 
-    /** Empty if the application wraps its client, or if the client has a small pool or must not repeat calls. */
+    /** Empty if the application wraps its client, or if the client has a small pool or must not retry calls. */
     static Optional<RedissonPipeline> of(RedissonClient client) {
         if (!(client instanceof Redisson redisson)) {
             return Optional.empty();

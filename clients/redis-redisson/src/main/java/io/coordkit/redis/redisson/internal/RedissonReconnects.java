@@ -19,7 +19,7 @@ import org.redisson.connection.MasterSlaveEntry;
  * connects and restores the subscriptions, as after any lost connection. Thread-safe.
  */
 final class RedissonReconnects {
-    /** The address may still lead to the replica, so not every refused call opens new connections. */
+    /** The address may still lead to the replica, so not every rejected call opens new connections. */
     private static final Duration BETWEEN_RECONNECTS = Duration.ofMillis(500);
 
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);

@@ -34,7 +34,7 @@ final class RedissonVersion {
 
     private RedissonVersion() {}
 
-    /** Refuses a version before 3.52. A jar that does not tell its version is accepted. */
+    /** Rejects a version before 3.52. A jar that does not tell its version is accepted. */
     static void requireSupported() {
         String version = IS_THREE ? declaredVersion() : "";
         if (version.matches("3\\.\\d+\\..*") && Integer.parseInt(version.split("\\.", -1)[1]) < OLDEST_MINOR_OF_THREE) {

@@ -1,4 +1,4 @@
-/** Internal: background work on tables, such as polls, purges and repeats after a crash. */
+/** Internal: background work on tables, such as polls, purges and retries after a crash. */
 @NullMarked
 package io.coordkit.jdbc.internal.background;
 

@@ -7,7 +7,7 @@ import java.util.Set;
  * given to the calling thread, perhaps with that thread's tenant.
  */
 public enum Choice {
-    /** Own writes move to a thread of the coordinator, and are a step there. */
+    /** Local work moves to a thread of the coordinator, and is a step there. */
     THREAD_OF_COORDINATOR,
 
     /** This thread asks the data source. */

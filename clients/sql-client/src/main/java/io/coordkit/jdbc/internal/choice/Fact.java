@@ -4,9 +4,9 @@ package io.coordkit.jdbc.internal.choice;
 public enum Fact {
     // The call. Without one of the first two facts, it runs only Coordkit's statements.
 
-    /** A step, {@code once} or {@code inTransaction}. Own writes count as a step once they have left their caller. */
+    /** A step, {@code once} or {@code inTransaction}. Local work counts as a step once it has left its caller. */
     STEP,
-    /** Own writes on their caller's thread. */
+    /** Local work on its caller's thread. */
     OWN_WRITES,
     /** The call renews locks, and has a reserved connection for that alone. */
     RENEWAL,
@@ -17,7 +17,7 @@ public enum Fact {
 
     /** The thread is one of this client's, so no framework has bound a transaction to it. */
     OWN_THREAD,
-    /** A hook surrounds the call. For own writes, it is enough that the application has a hook. */
+    /** A hook surrounds the call. For local work, it is enough that the application has a hook. */
     HOOK,
     /** The caller's suspended transaction holds a connection of the pool. */
     CALLER_HOLDS_CONNECTION,

@@ -10,9 +10,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * The statements of one process on a table of {@link ServiceClaims}. They run with auto-commit, and can be repeated.
+ * The statements of one process on a table of {@link ServiceClaims}. They run with auto-commit, and can be retried.
  *
- * @param owner the random id of the process
+ * @param owner the random ID of the process
  */
 record ClaimTable(QualifiedTable table, String service, String owner, Duration lease) {
     /** A destination or saga, and the service that runs it. */

@@ -8,9 +8,9 @@ import io.coordkit.jdbc.internal.source.OwnSource;
 import java.util.Optional;
 
 /**
- * Whether a pool can do without a connection that only listens for {@link Hints}. All listeners and spare connections
- * of the pool count together, within {@link ReservedConnections#mostOf}. A pool that hides its load has no room, because
- * the listener could not tell when to give its connection back. Thread-safe.
+ * Whether a pool can do without a connection that only listens for {@link Hints}. All listeners and reserved
+ * connections of the pool count together, within {@link ReservedConnections#mostOf}. A pool that hides its load has no
+ * room, because the listener could not tell when to give its connection back. Thread-safe.
  */
 final class ListenerRoom {
     private final Optional<PoolAccount> account;

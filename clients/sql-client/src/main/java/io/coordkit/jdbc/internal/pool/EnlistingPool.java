@@ -9,7 +9,7 @@ import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Borrows the connection of this thread's JTA transaction, and refuses a pool that has no such thing. Thread-safe. */
+/** Borrows the connection of this thread's JTA transaction, and rejects a pool that has no such thing. Thread-safe. */
 public final class EnlistingPool {
     private static final Logger log = LoggerFactory.getLogger(EnlistingPool.class);
 

@@ -3,7 +3,7 @@ package io.coordkit.jdbc.internal.pool;
 import io.coordkit.internal.framework.ApplicationFramework;
 import javax.sql.DataSource;
 
-/** The application's pool, which brings its framework to every part that is opened on it. Thread-safe. */
+/** The application's pool, which brings its framework to every component that is opened on it. Thread-safe. */
 public final class FrameworkDataSource extends PoolWrapper implements ApplicationFramework.Source {
     private final ApplicationFramework framework;
 

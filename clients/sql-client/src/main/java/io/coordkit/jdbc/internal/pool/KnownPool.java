@@ -140,7 +140,7 @@ public final class KnownPool {
             if (of(source).isEmpty() && DriverTypes.unwrap(source, HIKARI).isPresent()) {
                 RawConnection.from(source).close();
             }
-        } catch (SQLException | RuntimeException e) { // the first part that needs the database reports this
+        } catch (SQLException | RuntimeException e) { // the first component that needs the database reports this
             log.debug("The pool behind {} could not be started", source.getClass(), e);
             if (SqlFailureKind.of(e) == SqlFailureKind.LOST_CONNECTION) {
                 return Optional.empty();

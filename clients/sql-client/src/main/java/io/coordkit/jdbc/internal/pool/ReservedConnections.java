@@ -36,7 +36,7 @@ public final class ReservedConnections {
             this.rotator = new ReservedConnectionRotator(source, pool, threads, () -> remove(this));
         }
 
-        /** A wrapper may have prepared the connection for the tenant of one kit. */
+        /** A wrapper may have prepared the connection for the tenant of one Coordkit instance. */
         boolean serves(DataSource otherSource, Object otherKit, ConnectionUse otherUse) {
             return use == otherUse
                     && use != ConnectionUse.RENEWALS

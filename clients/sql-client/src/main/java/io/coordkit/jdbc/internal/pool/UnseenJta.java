@@ -14,7 +14,7 @@ public final class UnseenJta {
 
     private UnseenJta() {}
 
-    /** Whether Agroal refuses a sound connection, because this thread has a JTA transaction. */
+    /** Whether Agroal rejects a sound connection, because this thread has a JTA transaction. */
     public static boolean isRefusal(SQLException failure) {
         return "Deferred enlistment not supported".equals(failure.getMessage());
     }

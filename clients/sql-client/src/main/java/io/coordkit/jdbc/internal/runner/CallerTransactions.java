@@ -14,7 +14,7 @@ import java.util.Optional;
 import javax.sql.DataSource;
 
 /**
- * Adds a message, a saga or the id of an inbox to a transaction that is already open. After a failure, that transaction
+ * Adds a message, a saga or the ID of an inbox to a transaction that is already open. After a failure, that transaction
  * is rollback-only, if Coordkit or the framework has begun it. Otherwise half of the work would commit after a checked
  * exception, or after one that the caller catches. Thread-safe.
  */

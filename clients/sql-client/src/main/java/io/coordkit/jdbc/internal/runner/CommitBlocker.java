@@ -20,7 +20,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Prevents code that works on a borrowed connection from ending its transaction. Refuses statements that certainly end
+ * Prevents code that works on a borrowed connection from ending its transaction. Rejects statements that certainly end
  * the transaction. After statements that may end it, checks whether the transaction is still open. As thread-safe as
  * the connection.
  *
@@ -31,7 +31,7 @@ public final class CommitBlocker {
     public static final String INVALID_END = "2D000";
     /** The SQL state of a call that a borrowed connection does not offer. */
     public static final String NOT_SUPPORTED = "0A000";
-    /** The SQL state of a transaction that was rolled back and can be repeated. */
+    /** The SQL state of a transaction that was rolled back and can be retried. */
     private static final String ROLLED_BACK = "40001";
     /** PostgreSQL's state of a transaction in which a statement has failed. */
     private static final String ABORTED = "25P02";
@@ -235,7 +235,7 @@ public final class CommitBlocker {
         return e;
     }
 
-    /** Work that has passed a time limit of the server would pass it again. So it is not reported as repeatable. */
+    /** Work that has passed a timeout of the server would pass it again. So it is not reported as repeatable. */
     private SQLTransactionRollbackException rolledBack(SQLException cause) {
         Optional<String> limit = SqlFailureKind.exceededLimit(cause);
         return new SQLTransactionRollbackException(

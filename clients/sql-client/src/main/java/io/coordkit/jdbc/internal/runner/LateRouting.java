@@ -21,7 +21,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Refuses a statement for which the application's code has chosen another database, as a routing aspect does. The
+ * Rejects a statement for which the application's code has chosen another database, as a routing aspect does. The
  * transaction has its connection by then, so the statement would run in the wrong database. A route to a replica is
  * harmless, and so is one to another schema if the statement qualifies its names. The check borrows a connection only
  * from a pool that it has not accepted before. Thread-safe.

@@ -40,7 +40,7 @@ public final class LocalTransaction {
     /**
      * Marks a row of Coordkit as in doubt while statements run that may commit, such as a stored procedure. If one does,
      * the mark is committed too, and an operator must check the data. If the transaction is rolled back unseen, there is
-     * no mark to remove. The row alone would prove nothing, because a repeated call may have written it meanwhile.
+     * no mark to remove. The row alone would prove nothing, because a retried call may have written it meanwhile.
      */
     @FunctionalInterface
     public interface Mark {
@@ -103,7 +103,7 @@ public final class LocalTransaction {
 
     /**
      * Prevents the commit if an unseen statement ends the transaction. Call this if there is no row to
-     * {@link #protect}. The work is not repeated, because that end may have been a commit.
+     * {@link #protect}. The work is not retried, because that end may have been a commit.
      */
     public void watchUnseenStatements() throws SQLException {
         if (seesAllStatements() || !sql.dialect().endsTransactionsImplicitly()) {
@@ -137,7 +137,9 @@ public final class LocalTransaction {
         return isNew;
     }
 
-    /** A pool of JTA refuses the connection's own method. In an XA transaction, the database refuses the statement too. */
+    /**
+     * A pool of JTA rejects the connection's own method. In an XA transaction, the database rejects the statement too.
+     */
     private boolean beginsAgain() throws SQLException {
         try {
             sql.execute("ROLLBACK");
@@ -208,7 +210,7 @@ public final class LocalTransaction {
         }
     }
 
-    /** An aborted transaction refuses every statement, while its commit would report success. */
+    /** An aborted transaction rejects every statement, while its commit would report success. */
     private void requireNotAborted() throws SQLException {
         if (sql.dialect().mayRollBackSilently(sql.connection())) {
             blocker.requireCommittable(() -> sql.execute("SELECT 1"));
@@ -249,7 +251,7 @@ public final class LocalTransaction {
         end.afterRollback.add(action);
     }
 
-    /** Remembers that the framework has refused a call of the application's code. */
+    /** Remembers that the framework has rejected a call of the application's code. */
     void refuse(RuntimeException reason) {
         refusal = reason;
     }

@@ -33,7 +33,7 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     private final UserCodeRunner runner;
     private final String name;
     private final UserCodeRunner.Work<T> work;
-    /** Null unless these are own writes on the caller's thread. */
+    /** Null unless this is local work on the caller's thread. */
     private final @Nullable CallerConnections caller;
 
     /** The latest comes first. There is a second one if the first connection has refused to write. */
@@ -121,7 +121,7 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
                 rethrowOwnFailure(e);
                 throw e;
             }
-            // The caller would take the exception for a rollback, and might repeat the work.
+            // The caller would take the exception for a rollback, and might retry the work.
             log.warn("Transaction '{}': a callback has failed after the commit. The commit stays", name, e);
         } finally {
             attempts.forEach(LocalTransaction::takeBack);
@@ -136,7 +136,7 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
         return true;
     }
 
-    /** Frameworks wrap a failure of the commit, and drivers do not name the time limit. */
+    /** Frameworks wrap a failure of the commit, and drivers do not name the timeout. */
     private void rethrowOwnFailure(Exception reported) throws SQLException {
         if (!attempts.isEmpty()) {
             local().end().rethrowFailure();

@@ -29,13 +29,13 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * A connection with an open transaction, for code that must not end the transaction. The connection refuses
- * {@code commit} and {@code rollback}. It also refuses statements that make the database commit the transaction first,
- * such as {@code TRUNCATE}. Refused statements never run. Calls that change nothing, such as
+ * A connection with an open transaction, for code that must not end the transaction. The connection rejects
+ * {@code commit} and {@code rollback}. It also rejects statements that make the database commit the transaction first,
+ * such as {@code TRUNCATE}. Rejected statements never run. Calls that change nothing, such as
  * {@code setAutoCommit(false)}, are allowed. {@code unwrap} returns only wrappers: of JDBC's interfaces, and of
  * PostgreSQL's {@code PGConnection} for {@code COPY}. Only the connection for a framework also shows the driver.
  *
- * <p>Statements and result sets of the connection work until {@link #takeBack}. After that, they refuse all calls, also
+ * <p>Statements and result sets of the connection work until {@link #takeBack}. After that, they reject all calls, also
  * on other threads. So code that is still running cannot write into the next transaction on the connection. As
  * thread-safe as the original connection.
  */
@@ -61,7 +61,7 @@ public final class RestrictedConnection {
     private final Condition answered = lock.newCondition();
     /** Calls that the original connection has not answered; guarded by the lock. */
     private int underWay;
-    /** Whether all calls are refused; guarded by the lock. */
+    /** Whether all calls are rejected; guarded by the lock. */
     private boolean ended;
     /** Statements that {@link #takeBack} closes. The connection returns to a pool, so nothing else would close them. */
     private final Set<Statement> open = ConcurrentHashMap.newKeySet();
@@ -88,7 +88,7 @@ public final class RestrictedConnection {
 
     /**
      * Returns why the work failed, if it tried something that a borrowed connection never allows, such as
-     * {@code commit} or {@code TRUNCATE}. It is useless to repeat such work. Returns empty for any other failure.
+     * {@code commit} or {@code TRUNCATE}. It is useless to retry such work. Returns empty for any other failure.
      */
     public static Optional<String> forbidden(Throwable failure) {
         return Causes.first(SQLFeatureNotSupportedException.class, failure)
@@ -96,7 +96,7 @@ public final class RestrictedConnection {
                         each.getMessage(), "the driver does not support one of its calls (" + each + ")"));
     }
 
-    /** Refuses all further calls. Does not wait for running calls. Use this if the connection is about to be closed. */
+    /** Rejects all further calls. Does not wait for running calls. Use this if the connection is about to be closed. */
     public void revoke() {
         lock.lock();
         try {
@@ -107,7 +107,7 @@ public final class RestrictedConnection {
     }
 
     /**
-     * Refuses all further calls, waits until the database has answered the running ones, and closes open statements. An
+     * Rejects all further calls, waits until the database has answered the running ones, and closes open statements. An
      * interrupt does not end the wait.
      */
     public void takeBack() {
@@ -158,7 +158,7 @@ public final class RestrictedConnection {
     /**
      * Begins a call.
      *
-     * @return false if calls are refused
+     * @return false if calls are rejected
      */
     private boolean enter() {
         lock.lock();
@@ -370,7 +370,7 @@ public final class RestrictedConnection {
         }
     }
 
-    /** Whether a call sets what is set already. Some drivers would refuse the call, or commit the transaction. */
+    /** Whether a call sets what is set already. Some drivers would reject the call, or commit the transaction. */
     private static boolean changesNothing(Connection session, Method method, @Nullable Object value)
             throws SQLException {
         return switch (method.getName()) {

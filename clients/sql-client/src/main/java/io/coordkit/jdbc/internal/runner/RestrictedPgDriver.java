@@ -94,7 +94,7 @@ final class RestrictedPgDriver {
         });
     }
 
-    /** Runs a method that is not part of JDBC, or refuses it. */
+    /** Runs a method that is not part of JDBC, or rejects it. */
     @Nullable
     Object invoke(Object proxy, Object target, Method method, Object @Nullable [] arguments) throws Throwable {
         Class<?> declaring = method.getDeclaringClass();

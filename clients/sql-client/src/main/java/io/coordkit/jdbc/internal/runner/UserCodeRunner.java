@@ -18,11 +18,11 @@ import org.jspecify.annotations.NonNull;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the application's code in a transaction with a row of Coordkit. Steps of TCC, own writes, local steps and
+ * Runs the application's code in a transaction with a row of Coordkit. Steps of TCC, local work, local steps and
  * participants of sagas, {@code once} and {@code inTransaction} all use this class.
  *
  * <p><b>Promised.</b> The framework's data access and listeners belong to the transaction. The code cannot commit it.
- * Each statement has a time limit. Nothing commits if the transaction was lost in the middle, is marked as
+ * Each statement has a timeout. Nothing commits if the transaction was lost in the middle, is marked as
  * rollback-only, or has outlasted a close. A failure after the commit is only logged. The numbered rules are in
  * {@code docs/contributors/user-code.md}.
  *
@@ -30,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * every statement and every failure passes Coordkit, and the checks take no round trip and lock no row. Where the
  * framework must use a connection of its own, a {@link LocalTransaction.Mark} shows what has happened unseen.
  *
- * <p>The caller repeats the work after a conflict. Thread-safe.
+ * <p>The caller retries the work after a conflict. Thread-safe.
  */
 public final class UserCodeRunner {
     final SqlClient client;
@@ -120,7 +120,9 @@ public final class UserCodeRunner {
         return executor;
     }
 
-    /** Call this at the start of a part that certainly has steps; see {@link ApplicationFramework#requireUsable}. */
+    /**
+     * Call this at the start of a component that certainly has steps; see {@link ApplicationFramework#requireUsable}.
+     */
     public void requireUsable() {
         framework.requireUsable();
     }

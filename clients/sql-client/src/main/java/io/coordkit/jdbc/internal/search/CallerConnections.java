@@ -23,7 +23,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The ways in which own writes can borrow a connection on their caller's thread, within that caller's deadline.
+ * The ways in which local work can borrow a connection on its caller's thread, within that caller's deadline.
  * {@link ConnectionRule} says which one is tried. Not thread-safe.
  */
 public final class CallerConnections {
@@ -84,7 +84,7 @@ public final class CallerConnections {
                                 : () -> pool.get().localWorkLimiter().run(caller::returnIdleConnections, call));
     }
 
-    /** Call this before each transaction of the own writes, while it has no connection yet. */
+    /** Call this before each transaction of the local work, while it has no connection yet. */
     public void beforeTransaction() {
         if (hasBegun && !isOverdue()) {
             caller.beforeRetry();

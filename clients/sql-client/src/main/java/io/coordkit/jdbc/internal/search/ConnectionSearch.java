@@ -21,7 +21,7 @@ public final class ConnectionSearch {
     private final SqlExecutor executor;
     private final Facts ofCall;
 
-    /** Null unless these are own writes on the caller's thread. */
+    /** Null unless this is local work on the caller's thread. */
     private final @Nullable CallerConnections caller;
 
     private Facts found = Facts.NONE;

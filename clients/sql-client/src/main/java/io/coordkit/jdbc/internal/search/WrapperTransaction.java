@@ -12,7 +12,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A transaction that a wrapper of the pool manages itself, as for {@code @DSTransactional}. The wrapper lends its
- * connection to all code on that thread, and ignores or refuses the calls that would end the transaction. Stateless.
+ * connection to all code on that thread, and ignores or rejects the calls that would end the transaction. Stateless.
  */
 public final class WrapperTransaction {
     private WrapperTransaction() {}

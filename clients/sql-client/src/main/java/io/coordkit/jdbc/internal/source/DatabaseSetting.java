@@ -8,7 +8,7 @@ import java.util.Deque;
 import javax.sql.DataSource;
 
 /**
- * A setting that names a part's database, as a data source of the application or as a JDBC URL.
+ * A setting that names a component's database, as a data source of the application or as a JDBC URL.
  *
  * @param database the beginning of messages
  * @param pool the name of the pool for a URL

@@ -37,7 +37,7 @@ public final class UrlSource implements OwnSource {
     private volatile Duration loginAnswer;
 
     /**
-     * The time limits apply to servers, unless the URL or the login set others.
+     * The timeouts apply to servers, unless the URL or the login set others.
      *
      * @param connect the limit for opening a connection
      * @param answer the limit for an answer of the server

@@ -91,7 +91,7 @@ public class LimitedStatements extends Statements {
         } catch (SQLException e) {
             SqlFailureKind kind = SqlFailureKind.of(e);
             if (mine.isOverdue() && kind == SqlFailureKind.LOCK_TIMEOUT) {
-                throw mine.tooLong(ADVICE, new SQLException(e.getMessage(), e)); // not as a conflict, which is repeated
+                throw mine.tooLong(ADVICE, new SQLException(e.getMessage(), e)); // not as a conflict, which is retried
             }
             if (mine.isOverdue() && kind == SqlFailureKind.LOST_CONNECTION) {
                 throw new SQLTimeoutException(

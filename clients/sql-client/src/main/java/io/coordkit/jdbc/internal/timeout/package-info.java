@@ -1,4 +1,4 @@
-/** The time limits of statements and of callers. */
+/** The timeouts of statements and of callers. */
 @NullMarked
 package io.coordkit.jdbc.internal.timeout;
 

@@ -90,7 +90,7 @@ public final class XaSession extends LimitedStatements implements AutoCloseable 
     }
 
     /**
-     * Makes a call of the driver that may commit, such as an XA prepare, with the time limit of a statement.
+     * Makes a call of the driver that may commit, such as an XA prepare, with the timeout of a statement.
      *
      * @throws java.sql.SQLTimeoutException if the call was cancelled. Its result is then unknown
      */

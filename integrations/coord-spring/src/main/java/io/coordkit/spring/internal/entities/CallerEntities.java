@@ -11,11 +11,11 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The entities that a caller has loaded before its own writes, as a request with open-in-view has. Own writes use another
- * session. If they mark an order as paid, the caller's next flush would write the old state back. If they merge the
- * caller's copy, that flush would insert its new children again. So such copies are read again after a commit. An
- * unsaved change stays for the caller to save, if the row still has the loaded value. Otherwise the row wins, because the
- * change may only mirror an SQL update. Without a commit, the own writes' changes to the copies are discarded.
+ * The entities that a caller has loaded before its local work, as a request with open-in-view has. Local work uses
+ * another session. If it marks an order as paid, the caller's next flush would write the old state back. If they merge
+ * the caller's copy, that flush would insert its new children again. So such copies are read again after a commit. An
+ * unsaved change stays for the caller to save, if the row still has the loaded value. Otherwise the row wins, because
+ * the change may only mirror an SQL update. Without a commit, the local work's changes to the copies are discarded.
  *
  * <p>Needs Hibernate and {@code spring-orm}. Not thread-safe.
  *
@@ -31,7 +31,7 @@ public final class CallerEntities {
     /** The entities with changes of the caller, which only a merge has stored. */
     private final Set<Object> kept = EntityCopy.identitySet();
 
-    /** Each gives one of these entities its state from before the own writes. */
+    /** Each gives one of these entities its state from before the local work. */
     private final List<Runnable> undo = new ArrayList<>();
 
     private CallerEntities(SessionImplementor session) {
@@ -76,14 +76,14 @@ public final class CallerEntities {
         return changed;
     }
 
-    /** Call this before the own writes run again. They would otherwise change the copies a second time. */
+    /** Call this before the local work runs again. It would otherwise change the copies a second time. */
     public void discardChanges() {
         reload(false, true);
         rememberChanged();
     }
 
     /**
-     * Call this after the own writes, whatever their outcome is. A failure is only logged.
+     * Call this after the local work, whatever its outcome is. A failure is only logged.
      *
      * @param isCommitted false after an abort, and if the outcome is unknown
      * @param mayRead false to detach the outdated entities, without a wait for the database

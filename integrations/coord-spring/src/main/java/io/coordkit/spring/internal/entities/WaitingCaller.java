@@ -7,11 +7,11 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
-/** Updates the {@link CallerEntities} after own writes on another thread. Needs Hibernate and {@code spring-orm}. */
+/** Updates the {@link CallerEntities} after local work on another thread. Needs Hibernate and {@code spring-orm}. */
 public final class WaitingCaller {
     private WaitingCaller() {}
 
-    /** Passes the own writes to {@code otherThread}, which runs them and waits a limited time for the log's record. */
+    /** Passes the local work to {@code otherThread}, which runs it and waits a limited time for the log's record. */
     public static <T> T await(Supplier<T> localWork, Function<Supplier<T>, T> otherThread) {
         List<CallerEntities> sessions = CallerEntities.watch(
                 TransactionSynchronizationManager.getResourceMap().values());

@@ -111,7 +111,7 @@ record LockedFutures(LockRequests requests, ThreadHolds holds, ObjectProvider<Ta
         return own;
     }
 
-    /** The future of {@link CompletableFuture#minimalCompletionStage} refuses this question. */
+    /** The future of {@link CompletableFuture#minimalCompletionStage} rejects this question. */
     private static boolean isDone(Future<?> future) {
         return future instanceof CompletableFuture<?> stage
                 ? stage.toCompletableFuture().isDone()

@@ -191,7 +191,7 @@ final class LockedMethod {
         return new LockTimeoutException(lock, "stayed busy for " + LogText.duration(wait), null);
     }
 
-    /** Returns this lock with the time limits of the annotation. */
+    /** Returns this lock with the timeouts of the annotation. */
     Mutex limited(Mutex mutex) {
         return atMost == null ? mutex : mutex.withLease(atLeast, atMost);
     }

@@ -16,7 +16,7 @@ import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.scheduling.annotation.AsyncAnnotationAdvisor;
 import org.springframework.util.ClassUtils;
 
-/** Refuses {@link Locked} methods that Spring would call without the proxy, and so without the lock. */
+/** Rejects {@link Locked} methods that Spring would call without the proxy, and so without the lock. */
 final class UnproxiedCalls {
     private static final List<String> CALLBACKS = List.of(
             "jakarta.annotation.PostConstruct",
@@ -30,7 +30,7 @@ final class UnproxiedCalls {
 
     private UnproxiedCalls() {}
 
-    /** Refuses methods that initialize or destroy the bean. */
+    /** Rejects methods that initialize or destroy the bean. */
     static void refuseCallbacks(
             List<LockedMethod> methods, Class<?> type, String beanName, ConfigurableListableBeanFactory beans) {
         Set<String> named = callbacks(type, beanName, beans);
@@ -71,7 +71,7 @@ final class UnproxiedCalls {
         return names;
     }
 
-    /** Refuses asynchronous methods of a proxy to which the lock can only be added from outside. */
+    /** Rejects asynchronous methods of a proxy to which the lock can only be added from outside. */
     static void refuseFrozenAsync(List<LockedMethod> methods, Object bean) {
         if (bean instanceof Advised proxy
                 && proxy.isFrozen()

@@ -15,7 +15,7 @@ import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.jdbc.support.MetaDataAccessException;
 
 /**
- * Refuses at the start a step whose {@code @DS} of dynamic-datasource names another database. The step's transaction
+ * Rejects at the start a step whose {@code @DS} of dynamic-datasource names another database. The step's transaction
  * begins before that aspect runs. The runner finds other routes only when a statement runs. Needs {@code spring-jdbc}.
  */
 final class RoutedSteps {

@@ -24,7 +24,9 @@ import org.springframework.transaction.PlatformTransactionManager;
 
 /** Finds the application's transaction manager for a data source. Needs {@code spring-jdbc}. Thread-safe. */
 public final class ApplicationManagers implements InitializingBean, DisposableBean {
-    /** The newest comes first. This is static, because a part that is built by hand knows only its data source. */
+    /**
+     * The newest comes first. This is static, because a component that is built manually knows only its data source.
+     */
     private static final Deque<ApplicationManagers> RUNNING = new ConcurrentLinkedDeque<>();
 
     private final ConfigurableListableBeanFactory beans;

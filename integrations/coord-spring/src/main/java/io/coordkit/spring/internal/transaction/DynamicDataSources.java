@@ -20,7 +20,7 @@ import org.springframework.beans.PropertyAccessorFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Recognises the library dynamic-datasource, in order to refuse the uses that give wrong results. Thread-safe. */
+/** Recognises the library dynamic-datasource, in order to reject the uses that give wrong results. Thread-safe. */
 public final class DynamicDataSources {
     private static final String LIBRARY = "com.baomidou.dynamic.datasource.";
 

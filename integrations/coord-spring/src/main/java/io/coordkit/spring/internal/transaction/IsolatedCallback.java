@@ -12,7 +12,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * confirms, those belong to other orders.
  *
  * <p>After a failed commit, the callback learns what Coordkit knows. Some managers take each such failure for a rollback,
- * and others for unknown. But Coordkit's last write may be part of that commit. It is refused in ordinary situations,
+ * and others for unknown. But Coordkit's last write may be part of that commit. It is rejected in ordinary situations,
  * such as a cancelled saga, and it may still wait for its row when the connection is lost.
  */
 record IsolatedCallback(TransactionSynchronization callback, ApplicationFramework.Transaction transaction)

@@ -146,8 +146,9 @@ final class JtaTransactions {
     }
 
     /**
-     * Returns a listener that refuses a writing transaction of this manager for JTA inside one of Coordkit. If Coordkit's
-     * pool is outside of JTA, the transaction is meant for other resources, and the listener only warns once.
+     * Returns a listener that rejects a writing transaction of this manager for JTA inside one of Coordkit. If
+     * Coordkit's pool is outside of JTA, the transaction is meant for other resources, and the listener only warns
+     * once.
      */
     static Optional<TransactionExecutionListener> listenerFor(PlatformTransactionManager candidate) {
         if (!(candidate instanceof JtaTransactionManager)) {

@@ -156,7 +156,7 @@ public final class ManagedTransactions {
         }
     }
 
-    /** A rollback detaches the entities of a request. A repeat would then commit without the work's changes to them. */
+    /** A rollback detaches the entities of a request. A retry would then commit without the work's changes to them. */
     private void onOwnConnection(
             DataSource ofPart, ApplicationFramework.Transaction transaction, OuterTransactions outer)
             throws SQLException {

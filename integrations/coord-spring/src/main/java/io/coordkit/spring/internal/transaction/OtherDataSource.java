@@ -20,7 +20,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 
 /**
  * Watches another {@code DataSource} bean while Coordkit runs a transaction. The bean may lead to the same database, as a
- * router in front of Coordkit's pool does. Writes through it would then commit on their own, so they are refused.
+ * router in front of Coordkit's pool does. Writes through it would then commit on their own, so they are rejected.
  *
  * <p>Spring has no listener for a borrowed connection. So this holder is bound for the bean, and {@code JdbcTemplate},
  * MyBatis and jOOQ get their connections from it. It makes room while a manager has a transaction on the bean. Not

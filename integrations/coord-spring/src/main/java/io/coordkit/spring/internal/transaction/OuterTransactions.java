@@ -39,7 +39,7 @@ final class OuterTransactions implements AutoCloseable {
     private final Map<Object, Object> resources = new HashMap<>();
     private final BoundResources hidden = new BoundResources();
 
-    /** Of the part that begins the new transaction. */
+    /** Of the component that begins the new transaction. */
     final boolean isOfStarter;
 
     /** The data source of the new transaction, if it may take part in JTA. */
@@ -157,7 +157,9 @@ final class OuterTransactions implements AutoCloseable {
         };
     }
 
-    /** Released programs may nest the transactions of parts that they have built themselves, so that stays allowed. */
+    /**
+     * Released programs may nest the transactions of components that they have built themselves, so that stays allowed.
+     */
     private void refuseNesting() {
         for (TransactionSynchronization each : callbacks) {
             if (isOfStarter && each instanceof TransactionBoundary open && open.refusesNesting()) {
@@ -195,7 +197,7 @@ final class OuterTransactions implements AutoCloseable {
                 || (resource instanceof ResourceHolderSupport holder && holder.isSynchronizedWithTransaction());
     }
 
-    /** Refuses each use of the outer resources that the new transaction has not replaced, and of JTA. */
+    /** Rejects each use of the outer resources that the new transaction has not replaced, and of JTA. */
     void refuseUse(BoundResources duringWork, ApplicationFramework.Transaction transaction) {
         if (enlisting != null) {
             JtaTransactions.exclude(duringWork, enlisting, transaction);

@@ -13,7 +13,7 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /**
- * Spring, as the runner of the application's code sees it. Every part loads this class, also if Spring or
+ * Spring, as the runner of the application's code sees it. Every component loads this class, also if Spring or
  * {@code spring-jdbc} is absent. So it leaves their types to other classes. Thread-safe.
  */
 public class SpringFramework implements ApplicationFramework {
@@ -41,7 +41,7 @@ public class SpringFramework implements ApplicationFramework {
         return ApplicationManagers.ofAnyApplication(source);
     }
 
-    /** Whether the starter has opened the part on a data source of the application. */
+    /** Whether the starter has opened the component on a data source of the application. */
     protected boolean isOfStarter() {
         return false;
     }

@@ -87,8 +87,9 @@ final class TransactionBoundary implements TransactionSynchronization {
 
     /**
      * Reads the call stack, because Spring gives a callback no reason and tells no listener of NOT_SUPPORTED. That must be
-     * refused before its code writes. Only a manager without a transaction suspends directly in {@code getTransaction}.
-     * Any other stack causes a refusal. {@code SuspensionTest} fails if Spring changes these calls.
+     * rejected before its code writes. Only a manager without a transaction suspends directly in
+     * {@code getTransaction}. Any other stack causes a refusal. {@code SuspensionTest} fails if Spring changes these
+     * calls.
      */
     private static boolean isForOtherManager() {
         return StackWalker.getInstance()

@@ -13,7 +13,7 @@ import org.springframework.web.bind.annotation.GetMapping;
 import org.springframework.web.bind.annotation.PathVariable;
 import org.springframework.web.bind.annotation.RestController;
 
-/** Sells pieces of the warehouse with a lock, an id and a transaction. */
+/** Sells pieces of the warehouse with a lock, an ID and a transaction. */
 @SpringBootApplication
 public class Shop {
 

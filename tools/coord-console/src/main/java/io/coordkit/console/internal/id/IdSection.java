@@ -19,8 +19,8 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * A table with some rows for each tag of ids. A page ends with the last row of a tag. There are no actions, because
- * each change could repeat ids.
+ * A table with some rows for each tag of IDs. A page ends with the last row of a tag. There are no actions, because
+ * each change could repeat IDs.
  *
  * @param rows returns the rows of one tag. Their keys are the tag, or begin with the tag and a slash
  */

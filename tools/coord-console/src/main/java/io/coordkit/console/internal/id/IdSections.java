@@ -16,7 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
 
-/** The sections about ids: the generators, their worker numbers, and their ranges. */
+/** The sections about IDs: the generators, their worker IDs, and their ranges. */
 public final class IdSections {
     /** A change of the layout needs planning, so it is announced this early. */
     private static final Duration NOTICE = Duration.ofDays(365);
@@ -59,7 +59,7 @@ public final class IdSections {
         return row(view.tag(), cells, left.compareTo(NOTICE) < 0 ? attention : "");
     }
 
-    /** One row for each worker number that was ever leased from a store. */
+    /** One row for each worker ID that was ever leased from a store. */
     public static Section workers(List<IdView> views) {
         List<String> columns = List.of("tag", "worker", "state", "holder", "reserved");
         return new IdSection(

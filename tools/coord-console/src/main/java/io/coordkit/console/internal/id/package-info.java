@@ -1,4 +1,4 @@
-/** The sections about ids. Not for applications: these classes may change in any release. */
+/** The sections about IDs. Not for applications: these classes may change in any release. */
 @NullMarked
 package io.coordkit.console.internal.id;
 

@@ -11,7 +11,7 @@ import io.coordkit.txn.internal.TxnCommands;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Tells an operator what to do about a message. Only a skip ends its repeats, so that comes before any work by hand. */
+/** Tells an operator what to do about a message. Only a skip ends its retries, so that comes before any manual work. */
 final class MessageAdvice {
     private MessageAdvice() {}
 

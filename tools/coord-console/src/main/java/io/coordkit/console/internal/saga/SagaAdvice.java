@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Tells an operator what to do about a saga. Work by hand is advised only once the saga is stopped. */
+/** Tells an operator what to do about a saga. Manual work is advised only once the saga is stopped. */
 final class SagaAdvice {
     private static final String LATE_SUCCESS = "late-success";
     private static final String NO_WORK_BY_HAND = "Only if nobody has done or undone work by hand. ";
@@ -105,7 +105,7 @@ final class SagaAdvice {
                 : stop(saga, "before any work by hand", "A process may start and make the saga's call");
     }
 
-    /** A step that waits has no call to stop, check or settle. */
+    /** A step that waits has no call to stop, check or resolve. */
     private static List<Advice> waiting(SagaDetails saga) {
         if (SagaWaits.isUnreadable(saga)) {
             return List.of(
@@ -215,8 +215,8 @@ final class SagaAdvice {
     }
 
     /**
-     * Whether the saga makes no call until an operator acts on this saga alone, so that work by hand is safe. A saga that
-     * has only failed is not stopped: its deadline, a cancellation or a retry of many sagas can resume it.
+     * Whether the saga makes no call until an operator acts on this saga alone, so that manual work is safe. A saga
+     * that has only failed is not stopped: its deadline, a cancellation or a retry of many sagas can resume it.
      */
     static boolean isStopped(SagaDetails saga) {
         return saga.needsAttention() && (!saga.isRetrySafe() || hasOperatorsStop(saga));
@@ -226,7 +226,7 @@ final class SagaAdvice {
         return saga.stoppedCall().orElse(null) instanceof GuardedCall call && call.isRefusedByGuard();
     }
 
-    /** A stop outlasts a cancellation, and also the late success of an earlier call with its settling. */
+    /** A stop outlasts a cancellation, and also the late success of an earlier call with its resolution. */
     private static boolean hasOperatorsStop(SagaDetails saga) {
         boolean isStopped = false;
         boolean hasLateCall = false;

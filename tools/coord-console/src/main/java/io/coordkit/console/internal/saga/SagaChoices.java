@@ -6,7 +6,7 @@ import io.coordkit.txn.internal.Advice.Role;
 import io.coordkit.txn.internal.SettleChoice;
 import io.coordkit.txn.internal.TxnCommands;
 
-/** Finds the words for settling the call at which a saga has stopped. */
+/** Finds the words for resolving the call at which a saga has stopped. */
 final class SagaChoices {
     private SagaChoices() {}
 

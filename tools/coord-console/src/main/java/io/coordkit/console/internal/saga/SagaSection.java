@@ -39,13 +39,13 @@ public final class SagaSection implements Section, StoredValues {
     public static final String ABANDON = "abandon";
     public static final String SIGNAL = "signal";
 
-    /** Settles the unreadable value of a signal, as {@link Advice#NO_EFFECT} does. */
+    /** Resolves the unreadable value of a signal, as {@link Advice#NO_EFFECT} does. */
     static final String DISCARD = "discard";
 
     /** The retry of a stopped saga. It is never done for many at once, because an operator may be doing their work. */
     static final String RESUME = "resume";
 
-    /** The admin knows best why it refuses one of these. */
+    /** The admin knows best why it rejects one of these. */
     private static final List<String> CHECKED_BY_ADMIN =
             List.of(RETRY_CHECKED, Advice.STOP, Advice.TOOK_EFFECT, Advice.NO_EFFECT);
 

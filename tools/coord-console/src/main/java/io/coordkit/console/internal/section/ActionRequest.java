@@ -8,10 +8,10 @@ import java.util.Optional;
 /**
  * An operator's request for one action on one item.
  *
- * @param seen {@link SectionRow#seen} of the row at which the operator looked. The action is refused if the item has
+ * @param seen {@link SectionRow#seen} of the row at which the operator looked. The action is rejected if the item has
  *     changed since. Empty to act on the item as it is now
  * @param operator who asks; it is logged with the reason, and stored where the store keeps a note
- * @param result what a settled call has returned, or the value of a signal, if the action {@link
+ * @param result what a resolved call has returned, or the value of a signal, if the action {@link
  *     Section.Action#takesResult}. It is never logged
  */
 public record ActionRequest(

@@ -15,7 +15,7 @@ import org.jspecify.annotations.Nullable;
  * @param actions the names of the actions that apply now
  * @param attention why the item needs an operator; empty if it needs none
  * @param since when the item came into its state; null if that is unknown
- * @param allowsResult false if the item refuses a result even with an action that {@link Section.Action#takesResult}
+ * @param allowsResult false if the item rejects a result even with an action that {@link Section.Action#takesResult}
  */
 public record SectionRow(
         String key,

@@ -29,7 +29,7 @@ import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 
-/** The open branches in the databases of TCC participants: either the outside branches, or the others. Thread-safe. */
+/** The open branches in the databases of TCC participants: either the external branches, or the others. Thread-safe. */
 public final class BranchSection implements Section, StoredValues {
     public static final String RETRY = Advice.RETRY;
 
@@ -109,7 +109,7 @@ public final class BranchSection implements Section, StoredValues {
                 SettleActions.noEffect());
     }
 
-    /** A position is the number of an admin, a space, and the last id of that admin. */
+    /** A position is the number of an admin, a space, and the last ID of that admin. */
     @Override
     public SectionPage list(SectionQuery query) {
         boolean onlyAttention = !query.choice("state", STATES).isEmpty();
@@ -155,7 +155,7 @@ public final class BranchSection implements Section, StoredValues {
                 .toList();
     }
 
-    /** If a gid has run twice, two databases may have a branch with this id. One that needs attention comes first. */
+    /** If a gid has run twice, two databases may have a branch with this ID. One that needs attention comes first. */
     private List<Found> find(String id) {
         return admins().stream()
                 .flatMap(admin -> admin.show(id).map(branch -> new Found(admin, branch)).stream())

@@ -25,7 +25,7 @@ final class BranchViews {
 
     private BranchViews() {}
 
-    /** Whether the branch makes no call until an operator acts on it, so that work by hand is safe. */
+    /** Whether the branch makes no call until an operator acts on it, so that manual work is safe. */
     static boolean isStopped(BranchDetails branch) {
         return branch.state().equals("stopped") && !branch.canStop();
     }
@@ -105,7 +105,7 @@ final class BranchViews {
                         : List.of(reserved, new Bar(name(call), current, 1)))
                 .orElseGet(() -> switch (branch.state()) {
                     case "confirmed" -> List.of(reserved, new Bar("confirm", Tone.DONE, 1));
-                    // A cancel can also come without a try.
+                    // A cancel can also come without a try, as an empty rollback.
                     case "cancelled" -> List.of(new Bar("try", Tone.OPEN, 0), new Bar("cancel", Tone.UNDONE, 1));
                     default -> List.of(reserved, undecided);
                 });

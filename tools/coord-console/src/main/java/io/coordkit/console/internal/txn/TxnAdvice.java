@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 
 /**
  * Tells an operator what to do about a transaction. Its participants carry out the decision also without a coordinator.
- * So work by hand is done at a branch, which can be stopped, and an end by force comes last.
+ * So manual work is done at a branch, which can be stopped, and an end by force comes last.
  */
 final class TxnAdvice {
     private final TxnBranches branches;

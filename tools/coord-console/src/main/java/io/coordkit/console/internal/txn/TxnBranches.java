@@ -59,8 +59,8 @@ record TxnBranches(TxnEntry entry, List<Waiting> waiting, boolean isInApplicatio
 
     /**
      * Returns the rows for which the advice is to settle, and not to force. A row that no confirm or cancel has reached
-     * cannot be settled. If its participant runs in another process, that participant may be lost for ever, and force is
-     * the only way out.
+     * cannot be resolved. If its participant runs in another process, that participant may be lost for ever, and force
+     * is the only way out.
      */
     List<OpenBranch> toSettle() {
         return visibleRows().stream()

@@ -25,7 +25,7 @@ final class TxnLogs {
         this.distinct = given.size() == 1 ? this.given : null;
     }
 
-    /** Returns each log once. Two addresses may lead to the same log, so only its random id can tell. */
+    /** Returns each log once. Two addresses may lead to the same log, so only its random ID can tell. */
     List<TxnOperatorView> all() {
         List<TxnOperatorView> known = distinct;
         if (known == null) {

@@ -5,7 +5,7 @@ import java.util.Map;
 
 /** The answer to a {@link ConsoleRequest}. Immutable. */
 public final class ConsoleResponse {
-    /** Trusted Types make the browser refuse every assignment of markup, such as {@code innerHTML}. */
+    /** Trusted Types make the browser reject every assignment of markup, such as {@code innerHTML}. */
     private static final String POLICY = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self';"
             + " connect-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
             + " require-trusted-types-for 'script'";

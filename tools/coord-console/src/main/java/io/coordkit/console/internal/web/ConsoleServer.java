@@ -79,7 +79,7 @@ public final class ConsoleServer implements AutoCloseable {
         return start(() -> handler, threads, port, operator);
     }
 
-    /** Serves the parts of a kit, also those that it opens later. */
+    /** Serves the components of a Coordkit instance, also those that it opens later. */
     public static ConsoleServer start(ApplicationIdentity identity, Coordkit kit, int port, boolean isReadOnly)
             throws IOException {
         record Shown(int parts, ConsoleHandler handler) {}

@@ -9,7 +9,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * Refuses requests of other pages, and input beyond the limits. Each method throws a {@link RefusedRequestException}.
+ * Rejects requests of other pages, and input beyond the limits. Each method throws a {@link RefusedRequestException}.
  */
 final class RequestChecks {
     static final int MAX_BODY_BYTES = 256 * 1024;

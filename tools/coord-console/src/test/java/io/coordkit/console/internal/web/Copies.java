@@ -38,7 +38,7 @@ record Copies(String database, int count) {
                 Map.of("run_id", "CONCAT(1000000000000000, 1000000000000000 + n)"));
     }
 
-    /** The copies have the same key, and come before the original. Returns the id of the oldest one. */
+    /** The copies have the same key, and come before the original. Returns the ID of the oldest one. */
     String ofMessage(String id) throws SQLException {
         try (Connection connection = DriverManager.getConnection(database);
                 Statement sql = connection.createStatement()) {

@@ -66,7 +66,7 @@ final class FailingBranch implements OutsideSteps<String, String>, AutoCloseable
         return new BranchSection(participant.admin().isOutside(), participant::branchAdmins);
     }
 
-    /** Sends the call as a repeat, because a reservation does not note a first attempt. */
+    /** Sends the call as a retry, because a reservation does not note a first attempt. */
     BranchReply send(Operation operation) {
         BranchCall call = new BranchCall("order-1", "1", "card", operation, 2, origin, Payload.of(new byte[0]), "");
         return participant.call(call).toCompletableFuture().join();

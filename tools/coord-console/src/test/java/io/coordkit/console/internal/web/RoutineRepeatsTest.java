@@ -26,7 +26,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** While an operator reads a page, Coordkit repeats the failed call. Only a real change refuses the operator's action. */
+/**
+ * While an operator reads a page, Coordkit retries the failed call. Only a real change rejects the operator's action.
+ */
 @Tag("extended")
 class RoutineRepeatsTest {
     private static String seen(Section section, String key) throws InterruptedException {

@@ -23,7 +23,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** An application with all parts. Its participants, steps and destinations fail until they are repaired. */
+/** An application with all components. Its participants, steps and destinations fail until they are repaired. */
 final class Shop implements AutoCloseable {
     static final Duration MAX_WAIT = Duration.ofMinutes(2);
 
@@ -124,7 +124,7 @@ final class Shop implements AutoCloseable {
                         .isPresent());
     }
 
-    /** Sends a message, and returns its id when its delivery has failed. */
+    /** Sends a message, and returns its ID when its delivery has failed. */
     String message(String destination, String key) throws SQLException {
         String id = kit.outbox()
                 .inTransaction(connection -> kit.outbox().send(connection, destination, key, key.getBytes(UTF_8)));

@@ -5,18 +5,18 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The id of a transaction's branch in a database. Its text has five parts with colons between them: number, deadline,
+ * The ID of a transaction's branch in a database. Its text has five parts with colons between them: number, deadline,
  * connection, serial number and owner. The deadline, the connection and the serial number are in base 36. A transaction
- * can run again with the same global id (gid). The connection and the serial number then distinguish the branches of
+ * can run again with the same global ID (gid). The connection and the serial number then distinguish the branches of
  * the two runs. In a participant's branch, capital letters can follow the serial number, see {@code ParticipantCodes}.
  * No release reads that part, so all releases accept the letters.
  *
- * @param text the whole id, as databases and transaction logs store it
+ * @param text the whole ID, as databases and transaction logs store it
  * @param number the branch's number in its transaction. A coordinator knows a participant's branch by this number, and
  *     a branch in its own database by the whole text
  * @param deadline the transaction's deadline by the log's clock; no commit is decided after it
  * @param connection the number of the connection on which the branch began
- * @param owner a short random id that shows which coordinators or participants the branch belongs to, see
+ * @param owner a short random ID that shows which coordinators or participants the branch belongs to, see
  *     {@link ResourceName#owner}; empty until the branch begins
  */
 record BranchId(String text, String number, Instant deadline, long connection, String owner) {
@@ -27,7 +27,7 @@ record BranchId(String text, String number, Instant deadline, long connection, S
     private static final int SERIALS = RADIX * RADIX;
     private static final Pattern NOT_CODE = Pattern.compile("[^A-Z]+");
 
-    /** Creates an id without an owner. */
+    /** Creates an ID without an owner. */
     static BranchId of(String number, Instant deadline, long connection, int serial) {
         long millis = deadline.toEpochMilli();
         String text = number
@@ -45,7 +45,7 @@ record BranchId(String text, String number, Instant deadline, long connection, S
         return new BranchId(text + code, number, deadline, connection, owner);
     }
 
-    /** The code of the participant's name; empty if the id has none. */
+    /** The code of the participant's name; empty if the ID has none. */
     String participantCode() {
         return NOT_CODE.matcher(text.substring(number.length())).replaceAll("");
     }
@@ -54,7 +54,7 @@ record BranchId(String text, String number, Instant deadline, long connection, S
         return new BranchId(text + SEPARATOR + newOwner, number, deadline, connection, newOwner);
     }
 
-    /** Reads an id with an owner from its text; empty if the text is not such an id. */
+    /** Reads an ID with an owner from its text; empty if the text is not such an ID. */
     static Optional<BranchId> parse(String text) {
         String[] parts = text.split(String.valueOf(SEPARATOR), -1);
         if (parts.length != PARTS) {

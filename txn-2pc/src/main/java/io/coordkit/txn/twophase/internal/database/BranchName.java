@@ -4,7 +4,7 @@ import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.Inquiry;
 
 /**
- * Identifies a participant's branch by the transaction's global id (gid) and the branch's id in that transaction. All
+ * Identifies a participant's branch by the transaction's global ID (gid) and the branch's ID in that transaction. All
  * calls about the branch contain both.
  */
 public record BranchName(String gid, String branch) {

@@ -9,8 +9,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Runs phase one of two-phase commit in one database: prepares branches. A repeated prepare gets the same answer as the
- * first. Thread-safe.
+ * Runs phase one of two-phase commit in one database: prepares branches. A duplicate prepare gets the same answer as
+ * the first. Thread-safe.
  */
 final class BranchPreparation {
     private static final Logger log = LoggerFactory.getLogger(BranchPreparation.class);
@@ -20,8 +20,8 @@ final class BranchPreparation {
     private final OpenBranches open;
     private final PreparedBranches prepared;
     /**
-     * The latest branches that ended with a read-only vote. A repeated prepare of one of these gets the same answer.
-     * For an older branch, the repeated prepare is refused. That is safe, because the transaction is then aborted.
+     * The latest branches that ended with a read-only vote. A duplicate prepare of one of these gets the same answer.
+     * For an older branch, the duplicate prepare is refused. That is safe, because the transaction is then aborted.
      */
     private final Set<BranchXid> readOnly = LatestSet.of(VOTES_REMEMBERED);
 

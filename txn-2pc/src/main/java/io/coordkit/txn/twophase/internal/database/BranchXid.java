@@ -9,30 +9,30 @@ import java.util.Optional;
 import javax.transaction.xa.Xid;
 
 /**
- * The XA id of a transaction's branch. After a crash, {@code XA RECOVER} lists these ids, and they contain everything
- * that recovery needs. The global part is the transaction's global id (gid). The qualifier contains the branch's id,
+ * The XA ID of a transaction's branch. After a crash, {@code XA RECOVER} lists these IDs, and they contain everything
+ * that recovery needs. The global part is the transaction's global ID (gid). The qualifier contains the branch's ID,
  * the name of the transaction log that decides, and the coordinator that began the transaction.
  *
- * <p>Databases and transaction logs store these ids, so their format never changes.
+ * <p>Databases and transaction logs store these IDs, so their format never changes.
  *
  * @param home the name of the transaction log that decides, or its short form ({@link ShortName})
  * @param coordinator the coordinator that began the transaction; for a participant's branch, followed by the mark of
- *     its log (the first letters of the log's random id)
+ *     its log (the first letters of the log's random ID)
  */
 public record BranchXid(String gid, BranchId id, String home, CoordinatorId coordinator) implements Xid {
-    /** "CK2P" in ASCII. XA ids with another format id belong to other software. */
+    /** "CK2P" in ASCII. XA IDs with another format ID belong to other software. */
     public static final int FORMAT = 0x434B3250;
 
-    /** The maximum length of an owner in the branch's id: a colon and four characters. */
+    /** The maximum length of an owner in the branch's ID: a colon and four characters. */
     private static final int LENGTH_OF_OWNER = 1 + 4;
     /**
      * The maximum length of the qualifier without the names of the log and the coordinator. It is the sum of the
-     * branch's id, its owner, two spaces, the number of the coordinator's start, and the log's mark.
+     * branch's ID, its owner, two spaces, the number of the coordinator's start, and the log's mark.
      */
     private static final int BESIDE_NAMES = 24 + LENGTH_OF_OWNER + 1 + 1 + 9 + 5;
 
     /**
-     * Creates an id without an owner. Shortens the log's name if the id would be too long for XA.
+     * Creates an ID without an owner. Shortens the log's name if the ID would be too long for XA.
      *
      * @param number the branch's number in its transaction
      * @param connection the number of the connection on which the branch begins
@@ -48,21 +48,21 @@ public record BranchXid(String gid, BranchId id, String home, CoordinatorId coor
         return new BranchXid(gid, id, home, known).fitting();
     }
 
-    /** Returns the same id with the code of its participant's name, unless there is no room for it. */
+    /** Returns the same ID with the code of its participant's name, unless there is no room for it. */
     public BranchXid withParticipantCode(String code, String logName) {
         BranchXid longer = new BranchXid(gid, id.withParticipantCode(code), logName, coordinator).fitting();
         return longer.leavesRoomForOwner() ? longer : this;
     }
 
-    /** Returns the same id with an owner, see {@link ResourceName#owner}. */
+    /** Returns the same ID with an owner, see {@link ResourceName#owner}. */
     public BranchXid ownedBy(String owner) {
         return new BranchXid(gid, id.ownedBy(owner), home, coordinator);
     }
 
     /**
      * Returns the name under which a coordinator must register in its transaction log: its own name, or a short form
-     * that fits into XA ids. The log and the XA ids must contain the same name. Recovery looks up the name from an XA
-     * id in the log. If it did not find the name there, it would roll back the branches of a living coordinator.
+     * that fits into XA IDs. The log and the XA IDs must contain the same name. Recovery looks up the name from an XA
+     * ID in the log. If it did not find the name there, it would roll back the branches of a living coordinator.
      */
     public static String fittingName(String home, String coordinatorName) {
         int room = MAXBQUALSIZE - BESIDE_NAMES;
@@ -70,7 +70,7 @@ public record BranchXid(String gid, BranchId id, String home, CoordinatorId coor
     }
 
     /**
-     * Returns the same id with a short form of the log's name, if the id is too long for XA. Returns the id unchanged
+     * Returns the same ID with a short form of the log's name, if the ID is too long for XA. Returns the ID unchanged
      * if it fits, or if a shorter name does not help.
      */
     private BranchXid fitting() {
@@ -81,7 +81,7 @@ public record BranchXid(String gid, BranchId id, String home, CoordinatorId coor
     }
 
     /**
-     * Whether the transaction log with that name decides about the branch. The branch's id may contain a short form of
+     * Whether the transaction log with that name decides about the branch. The branch's ID may contain a short form of
      * it.
      */
     public boolean isDecidedBy(String log) {
@@ -89,7 +89,7 @@ public record BranchXid(String gid, BranchId id, String home, CoordinatorId coor
                 || (home.length() >= ShortName.MIN_LENGTH && home.equals(ShortName.of(log, home.length())));
     }
 
-    /** Reads an XA id; empty if it belongs to other software. */
+    /** Reads an XA ID; empty if it belongs to other software. */
     static Optional<BranchXid> parse(Xid xid) {
         if (xid.getFormatId() != FORMAT) {
             return Optional.empty();
@@ -98,8 +98,8 @@ public record BranchXid(String gid, BranchId id, String home, CoordinatorId coor
     }
 
     /**
-     * Creates the id from the payload that the transaction log has stored for the branch. This payload is the qualifier
-     * of the XA id.
+     * Creates the ID from the payload that the transaction log has stored for the branch. This payload is the qualifier
+     * of the XA ID.
      */
     static BranchXid of(String gid, Payload payload) {
         return parse(gid, ascii(payload.toByteArray()))
@@ -116,7 +116,7 @@ public record BranchXid(String gid, BranchId id, String home, CoordinatorId coor
                         BranchId.parse(parts[0]).map(id -> new BranchXid(gid, id, parts[1], coordinator)));
     }
 
-    /** The branch's whole id as text. The transaction log knows a branch in a coordinator's own database by this id. */
+    /** The branch's whole ID as text. The transaction log knows a branch in a coordinator's own database by this ID. */
     public String branch() {
         return id.text();
     }
@@ -136,7 +136,7 @@ public record BranchXid(String gid, BranchId id, String home, CoordinatorId coor
         return id.connection();
     }
 
-    /** The id that shows which coordinators or participants the branch belongs to, see {@link BranchId#owner}. */
+    /** The ID that shows which coordinators or participants the branch belongs to, see {@link BranchId#owner}. */
     public String owner() {
         return id.owner();
     }
@@ -145,7 +145,7 @@ public record BranchXid(String gid, BranchId id, String home, CoordinatorId coor
         return Payload.of(getBranchQualifier());
     }
 
-    /** Whether this id has room for an owner within the maximum length of XA ids. */
+    /** Whether this ID has room for an owner within the maximum length of XA IDs. */
     public boolean leavesRoomForOwner() {
         return getGlobalTransactionId().length <= MAXGTRIDSIZE
                 && getBranchQualifier().length + LENGTH_OF_OWNER <= MAXBQUALSIZE;
@@ -188,7 +188,7 @@ public record BranchXid(String gid, BranchId id, String home, CoordinatorId coor
         return id.participantCode();
     }
 
-    /** Creates the XA id of a branch that begins on the connection with that number. The id has no owner yet. */
+    /** Creates the XA ID of a branch that begins on the connection with that number. The ID has no owner yet. */
     @FunctionalInterface
     public interface Naming {
         BranchXid name(long connection);

@@ -26,7 +26,7 @@ import org.slf4j.LoggerFactory;
  *
  * <p>On MariaDB, and on MySQL before 8.0.29, a prepared branch belongs to the connection that prepared it. While that
  * connection is open, no other connection can commit the branch or roll it back. {@code XA RECOVER} lists the branch on
- * every connection, but {@code XA COMMIT} on another one answers that it does not exist. So the branch's id contains
+ * every connection, but {@code XA COMMIT} on another one answers that it does not exist. So the branch's ID contains
  * the number of its connection, and recovery ends that connection first.
  *
  * <p>After a restart of the server, no connection holds a prepared branch. But the server gives the same numbers to new

@@ -32,7 +32,7 @@ final class OpenBranches {
     private final PreparedBranches prepared;
     private final ConcurrentMap<Key, XaBranch> open = new ConcurrentHashMap<>();
 
-    /** An XA id as the transaction log stores it. A call finds its branch by this key without parsing the id. */
+    /** An XA ID as the transaction log stores it. A call finds its branch by this key without parsing the ID. */
     private record Key(String gid, Payload qualifier) {
         static Key of(XaBranch branch) {
             return new Key(branch.xid().gid(), branch.payload());
@@ -88,7 +88,7 @@ final class OpenBranches {
             open.put(Key.of(branch), branch);
             return branch;
         } catch (RuntimeException e) {
-            pool.discard(connection); // for example, if the XA id would be too long
+            pool.discard(connection); // for example, if the XA ID would be too long
             throw e;
         }
     }

@@ -332,7 +332,7 @@ public final class OpenDatabase implements OwnDatabase {
     }
 
     /**
-     * Finds the XA id of a participant's branch; empty if the branch is not prepared. Asks the database only if this
+     * Finds the XA ID of a participant's branch; empty if the branch is not prepared. Asks the database only if this
      * process does not have the prepared branch.
      */
     public Optional<BranchXid> findPrepared(BranchName branch) {
@@ -361,7 +361,7 @@ public final class OpenDatabase implements OwnDatabase {
         T ask(Statements sql) throws SQLException;
     }
 
-    /** Runs a query on a connection that has no branch. Repeats it after a conflict with another transaction. */
+    /** Runs a query on a connection that has no branch. Retries it after a conflict with another transaction. */
     public <T> T ask(Question<T> question) throws SQLException {
         registration.requireComplete();
         return connections.run(free -> AFTER_CONFLICT.run(attempt -> question.ask(free)));

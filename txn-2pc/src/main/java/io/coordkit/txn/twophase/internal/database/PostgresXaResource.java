@@ -13,7 +13,7 @@ import javax.transaction.xa.Xid;
  * of their own. Only prepared branches are ended by the driver.
  *
  * <p>Error codes are chosen by the SQL state. The driver reports the same code for a lost connection, a missing branch
- * and a refused statement.
+ * and a rejected statement.
  *
  * <p>A prepare, commit or rollback may wait for a standby. If it is cancelled then, the driver reports success, although
  * a failover could undo it. Such a call fails here, with an unknown result. As thread-safe as the session.
@@ -92,7 +92,7 @@ final class PostgresXaResource implements XAResource {
         });
     }
 
-    /** If the server refuses the call, it has rolled the branch back. */
+    /** If the server rejects the call, it has rolled the branch back. */
     private void endOpen(XaSession.Calls call) throws XAException {
         try {
             call.run();

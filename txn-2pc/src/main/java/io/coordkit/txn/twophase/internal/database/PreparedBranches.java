@@ -64,7 +64,7 @@ final class PreparedBranches {
     }
 
     /**
-     * Finds a branch for a repeated prepare. A read-only server may have prepared it too late for its successor.
+     * Finds a branch for a duplicate prepare. A read-only server may have prepared it too late for its successor.
      *
      * @throws TxnException if the database does not answer, or if a read-only server lists the branch
      */

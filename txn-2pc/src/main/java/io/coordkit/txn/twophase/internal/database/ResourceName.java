@@ -23,8 +23,8 @@ public final class ResourceName {
             SqlRetryPolicy.afterContention(Duration.ZERO).atLeast(10);
 
     /**
-     * The key under which an owner id is stored begins with this text, see {@link #owner}. No key of a database's name
-     * begins like this, because the random ids of transaction logs contain no spaces.
+     * The key under which an owner ID is stored begins with this text, see {@link #owner}. No key of a database's name
+     * begins like this, because the random IDs of transaction logs contain no spaces.
      */
     private static final String OWNER = "owner for ";
 
@@ -38,7 +38,7 @@ public final class ResourceName {
     /**
      * @param schema see {@link XaDialect#schemaName}. Its hash is a part of the key, so that a copy of the schema under
      *     another name counts as another database
-     * @param user the random id of a transaction log, for its coordinators; a fixed text for all participants
+     * @param user the random ID of a transaction log, for its coordinators; a fixed text for all participants
      */
     public ResourceName(QualifiedTable table, Optional<String> schema, String user) {
         this.table = table;
@@ -88,7 +88,7 @@ public final class ResourceName {
     }
 
     /**
-     * Returns a random id (the owner) that marks the branches of one transaction log's coordinators, or of the
+     * Returns a random ID (the owner) that marks the branches of one transaction log's coordinators, or of the
      * participants, in this database. A server lists the branches of all its databases, also those of other logs with
      * the same name. By the owner, a process recognises its own branches.
      *
@@ -105,7 +105,7 @@ public final class ResourceName {
         return read(sql, OWNER + key).map(Kept::name);
     }
 
-    /** Whether this id is the {@link #owner} for another user of the same schema. Changes nothing. */
+    /** Whether this ID is the {@link #owner} for another user of the same schema. Changes nothing. */
     public boolean isOwnerOfAnotherUser(Statements sql, String owner) throws SQLException {
         String query = "SELECT home FROM " + table + " WHERE name = ?";
         return sql.list(row -> row.getString(1), query, owner).stream()

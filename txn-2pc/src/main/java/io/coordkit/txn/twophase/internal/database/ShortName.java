@@ -6,7 +6,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 
 /**
- * Shortens long names, so that they fit into XA ids. A short form is a hash of the whole name, followed by the name's
+ * Shortens long names, so that they fit into XA IDs. A short form is a hash of the whole name, followed by the name's
  * last characters. So the same name always has the same short form. By the last characters, people can recognise a
  * Kubernetes pod.
  */

@@ -134,7 +134,7 @@ public final class XaBranch {
         return xid;
     }
 
-    /** The {@link BranchXid#payload} of its id. */
+    /** The {@link BranchXid#payload} of its ID. */
     public Payload payload() {
         return payload;
     }
@@ -154,7 +154,7 @@ public final class XaBranch {
     }
 
     /**
-     * Refuses new statements of the transaction's body. Does not wait for the running one, because the connection is
+     * Rejects new statements of the transaction's body. Does not wait for the running one, because the connection is
      * about to be closed.
      */
     void revoke() {

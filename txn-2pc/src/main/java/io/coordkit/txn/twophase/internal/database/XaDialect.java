@@ -81,7 +81,7 @@ public interface XaDialect {
     /**
      * Begins a branch.
      *
-     * @param readOnly whether the server should refuse writes in the branch; not all servers can do that
+     * @param readOnly whether the server should reject writes in the branch; not all servers can do that
      */
     void start(PooledXa connection, BranchXid xid, boolean readOnly) throws XAException, SQLException;
 
@@ -110,10 +110,10 @@ public interface XaDialect {
     /** Undoes what {@link #start} has changed in the connection. Call this after the branch has ended. */
     void reset(Statements sql, boolean readOnly) throws SQLException;
 
-    /** Whether a read-only branch has changed or locked rows. Always false if the server itself refuses writes. */
+    /** Whether a read-only branch has changed or locked rows. Always false if the server itself rejects writes. */
     boolean hasChanged(Statements sql) throws SQLException;
 
-    /** Lists all prepared branches on the server whose XA ids are from Coordkit, whatever connection they began on. */
+    /** Lists all prepared branches on the server whose XA IDs are from Coordkit, whatever connection they began on. */
     List<BranchXid> inDoubt(XaSession session) throws XAException, SQLException;
 
     /** Lists the branches by the driver. */

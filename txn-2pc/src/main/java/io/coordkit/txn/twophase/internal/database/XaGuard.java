@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * A participant's guard table. It has one row for each branch whose work is done, written in the same database
- * transaction as the work. So a repeated call does not do the work again. Thread-safe.
+ * transaction as the work. So a duplicate call does not do the work again. Thread-safe.
  */
 public class XaGuard {
     private static final Logger log = LoggerFactory.getLogger(XaParticipant.class);
@@ -91,7 +91,7 @@ public class XaGuard {
     }
 
     /**
-     * Returns the id under which a branch with this gid and number was committed; empty if none is stored.
+     * Returns the ID under which a branch with this gid and number was committed; empty if none is stored.
      *
      * @throws TxnException if the database does not answer
      */

@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import org.junit.jupiter.api.Test;
 
-/** Databases and logs store XA ids: their bytes are the same in all versions. */
+/** Databases and logs store XA IDs: their bytes are the same in all versions. */
 class BranchXidTest {
     private static final String QUALIFIER = "2:loyw3v28:73:1:ab12 home first/z";
 

@@ -35,7 +35,7 @@ import java.util.List;
  * The entry of a transaction contains, in this order:
  *
  * <ul>
- *   <li>the gid, which is the global transaction id (ASCII);
+ *   <li>the gid, which is the global transaction ID (ASCII);
  *   <li>the state (1 byte): 1 committing, 2 aborting, 3 committed, 4 aborted;
  *   <li>the epoch (8 bytes), the coordinator (ASCII) and the reason (UTF-8);
  *   <li>the deadline and the time of the decision (8 bytes each), in milliseconds since 1970 UTC;

@@ -20,7 +20,7 @@ public record LogEntry(TxnRecord transaction, TxnFacts facts, Instant decided, b
         return transaction.state().isFinished();
     }
 
-    /** Whether an operator has ended this commit by hand. No other committed transaction has a note. */
+    /** Whether an operator has ended this commit manually. No other committed transaction has a note. */
     boolean isCommitByHand() {
         return transaction.state() == TxnState.COMMITTED && !note.isEmpty();
     }

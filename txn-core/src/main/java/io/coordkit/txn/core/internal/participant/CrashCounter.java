@@ -20,8 +20,8 @@ import org.slf4j.LoggerFactory;
 /**
  * Keeps one call from killing the process of a participant again and again, in TCC and in sagas.
  *
- * <p>Such a call never throws. So the participant commits a count before it runs a repeat. It takes the count back when
- * the repeat has returned or thrown, and at a planned close. What remains are deaths, and repeats that still run in
+ * <p>Such a call never throws. So the participant commits a count before it runs a retry. It takes the count back when
+ * the retry has returned or thrown, and at a planned close. What remains are deaths, and retries that still run in
  * other processes. A first call costs nothing, so it is assumed to have died.
  *
  * <p>Healthy calls die with the guilty one. So a call with a counted death waits for a turn among the
@@ -38,7 +38,7 @@ public final class CrashCounter<C> {
     private final CrashSuspects suspects = new CrashSuspects();
     private final Set<C> running = ConcurrentHashMap.newKeySet();
 
-    /** What happens to a repeat. */
+    /** What happens to a retry. */
     public enum Admission {
         /** The guard answers the call without the application's code. */
         UNCOUNTED,
@@ -51,19 +51,19 @@ public final class CrashCounter<C> {
     /** The stored counts of one kind of guard. Each method throws a {@link CoordException} if the database fails. */
     public interface Counts<C> {
         /**
-         * Decides about a repeat, and commits its count if it is {@link Admission#COUNTED}.
+         * Decides about a retry, and commits its count if it is {@link Admission#COUNTED}.
          *
-         * @param rule decides by the number of earlier repeats that have not returned
+         * @param rule decides by the number of earlier retries that have not returned
          */
         Admission admit(C call, IntFunction<Admission> rule);
 
-        /** Takes back the count of a repeat that has answered. */
+        /** Takes back the count of a retry that has answered. */
         void answered(C call, TryReply answer);
 
-        /** Takes back the count of a repeat that has thrown. */
+        /** Takes back the count of a retry that has thrown. */
         void failed(C call, Throwable failure);
 
-        /** Takes back the counts of repeats that outlast a planned close. They may still lock the rows of the guard. */
+        /** Takes back the counts of retries that outlast a planned close. They may still lock the rows of the guard. */
         void closed(List<C> calls);
     }
 
@@ -73,7 +73,7 @@ public final class CrashCounter<C> {
     }
 
     /**
-     * Runs the work of a repeated call. Returns empty, and runs nothing, if the call is {@link Admission#STOPPED}.
+     * Runs the work of a retried call. Returns empty, and runs nothing, if the call is {@link Admission#STOPPED}.
      *
      * @throws ParticipantBusyException if the call must wait for its turn
      */

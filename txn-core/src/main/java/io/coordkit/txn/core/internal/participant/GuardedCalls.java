@@ -19,7 +19,7 @@ import java.util.concurrent.locks.ReentrantLock;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Runs the calls of one guarded participant, and repeats a call after a deadlock or a lock timeout. Thread-safe. */
+/** Runs the calls of one guarded participant, and retries a call after a deadlock or a lock timeout. Thread-safe. */
 public final class GuardedCalls {
     private static final Logger logger = LoggerFactory.getLogger(GuardedCalls.class);
     private static final Duration RETRY_TIME = Duration.ofSeconds(10);
@@ -37,7 +37,7 @@ public final class GuardedCalls {
     private final BranchTurns turns;
 
     /**
-     * Held by the call that is being repeated after a rollback, so that only one such call runs at a time. The lock is
+     * Held by the call that is being retried after a rollback, so that only one such call runs at a time. The lock is
      * fair. Calls that wait for it hold no locks in the database.
      */
     private final ReentrantLock rolledBack = new ReentrantLock(true);
@@ -47,8 +47,8 @@ public final class GuardedCalls {
     }
 
     /**
-     * Warns if the database waits long for a locked row. Coordinators repeat a call without an answer, and each
-     * repeated call would block another thread.
+     * Warns if the database waits long for a locked row. Coordinators retry a call without an answer, and each
+     * retried call would block another thread.
      */
     public static void warnIfLong(Dialect.LockWait wait, SqlClient client) {
         ifLong(wait).filter(client::isFirstToReport).ifPresent(logger::warn);
@@ -67,7 +67,7 @@ public final class GuardedCalls {
     }
 
     /**
-     * Runs the local transactions of a call. The two ids are the key of its row.
+     * Runs the local transactions of a call. The two IDs are the key of its row.
      *
      * @param call names the call in messages
      * @throws TxnException if the outcome is unknown
@@ -78,7 +78,7 @@ public final class GuardedCalls {
                         new ParticipantBusyException(call + ": an earlier call of this branch is still running", null));
     }
 
-    /** Whether a call is being repeated because the database has rolled it back. */
+    /** Whether a call is being retried because the database has rolled it back. */
     public boolean isRepeating() {
         return rolledBack.isLocked();
     }
@@ -106,7 +106,7 @@ public final class GuardedCalls {
     }
 
     /**
-     * Repeats a call that the database has rolled back because of another call. Only one such call runs at a time. So
+     * Retries a call that the database has rolled back because of another call. Only one such call runs at a time. So
      * it competes only with new calls, and succeeds soon. A call waits at most 1 s for its turn, and then runs anyway.
      */
     private <T> T inTurn(Statements.Call<T> work) throws SQLException {

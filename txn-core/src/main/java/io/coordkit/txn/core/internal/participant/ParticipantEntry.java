@@ -59,7 +59,7 @@ public final class ParticipantEntry {
         return new Arrival(ownTries, CallContext.here(call.gid()));
     }
 
-    /** Receives a call for the saga or transaction with this id. Call this on the caller's thread. */
+    /** Receives a call for the saga or transaction with this ID. Call this on the caller's thread. */
     public Arrival receive(String id) {
         return new Arrival(served, CallContext.here(id));
     }
@@ -74,15 +74,15 @@ public final class ParticipantEntry {
             this.context = context;
         }
 
-        /** Runs the work on a thread of the participant. Cancelling the result leaves the call's turn to its repeat. */
+        /** Runs the work on a thread of the participant. Cancelling the result leaves the call's turn to its retry. */
         public CompletableFuture<TryReply> submit(QueuedCall call, Supplier<TryReply> work) {
             return submit(call, work, () -> false);
         }
 
         /**
-         * As above, for a call that may hang in an outside service.
+         * As above, for a call that may hang in an external service.
          *
-         * @param isOvertaken says whether a repeat must run although this call still does. It may ask the database
+         * @param isOvertaken says whether a retry must run although this call still does. It may ask the database
          */
         public CompletableFuture<TryReply> submit(
                 QueuedCall call, Supplier<TryReply> work, BooleanSupplier isOvertaken) {
@@ -96,7 +96,7 @@ public final class ParticipantEntry {
 
     /**
      * Runs business logic that may refuse. If it does something forbidden, such as a commit, the call is refused too. The
-     * caller would repeat a failed call, and every repetition would fail again.
+     * caller would retry a failed call, and every repetition would fail again.
      */
     public <T> T refusingForbidden(Object call, Statements.Call<T> logic) throws SQLException {
         try {

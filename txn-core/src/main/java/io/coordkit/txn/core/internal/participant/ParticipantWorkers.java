@@ -28,7 +28,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * The threads on which one participant runs the calls of its {@link ParticipantEntry}. The kinds of calls get
- * {@link FairShares} of the threads. A repeat of a call that still runs or waits gets the same answer, and keeps no
+ * {@link FairShares} of the threads. A retry of a call that still runs or waits gets the same answer, and keeps no
  * thread. Thread-safe.
  */
 public final class ParticipantWorkers {
@@ -109,7 +109,7 @@ public final class ParticipantWorkers {
         return groups != null && job.depth == 0 && job.call.isFirstConfirm() && groups.offer(job);
     }
 
-    /** Nothing limits the time of an outside call, so its repeat must not keep the coordinator's permit for long. */
+    /** Nothing limits the time of an external call, so its retry must not keep the coordinator's permit for long. */
     private CompletableFuture<TryReply> answerOf(Job earlier, Supplier<CompletableFuture<TryReply>> repeat) {
         CompletableFuture<TryReply> answer = earlier.answer.copy();
         if (!callsLockTheirRow) {

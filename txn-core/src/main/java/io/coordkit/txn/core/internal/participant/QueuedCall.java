@@ -24,13 +24,13 @@ import java.util.concurrent.CompletableFuture;
  *
  * @param call names the call in messages
  * @param kind the calls of one kind have one of the {@link FairShares}
- * @param key equal for the repeats of a call
+ * @param key equal for the retries of a call
  * @param undoes the key of the try or the action that this call undoes
  */
 public record QueuedCall(Object call, Object kind, Object key, Optional<Object> undoes, Duration maxWait) {
     private static final int MAX_WAITING = 10_000;
 
-    /** Repeats of confirms and cancels have a share of their own, because they are likely to hang again. */
+    /** Retries of confirms and cancels have a share of their own, because they are likely to hang again. */
     private static final String REPEAT = "repeat";
 
     /** For a try whose deadline seems to have passed. The participant's clock may be ahead of the log's. */
@@ -43,7 +43,7 @@ public record QueuedCall(Object call, Object kind, Object key, Optional<Object> 
         return of(call, kind(call));
     }
 
-    /** For a confirm or a cancel that follows from an inquiry. */
+    /** For a confirm or a cancel that follows from an outcome query. */
     public static QueuedCall afterInquiry(BranchCall call) {
         return of(call, REPEAT);
     }
@@ -124,7 +124,7 @@ public record QueuedCall(Object call, Object kind, Object key, Optional<Object> 
         return new ClosingException(call, "participant", null);
     }
 
-    /** Refuses a try, so that its caller hears "busy" at once. Every other call fails, and is repeated. */
+    /** Refuses a try, so that its caller hears "busy" at once. Every other call fails, and is retried. */
     TryReply turnAway() {
         if (call instanceof BranchCall branch && isNewWork(branch)) {
             return TryReply.of(ConflictRefusals.overload(branch));

@@ -47,7 +47,7 @@ public final class TryLocks implements AutoCloseable {
     private final LongSupplier nanos;
     private volatile boolean isClosed;
 
-    /** A repeated try shares the answer of the running one. Otherwise it would wait for that one's locks. */
+    /** A retried try shares the answer of the running one. Otherwise it would wait for that one's locks. */
     private final ConcurrentMap<Object, CompletableFuture<TryReply>> running = new ConcurrentHashMap<>();
 
     /** Starts a try on the participant's own threads. */
@@ -147,7 +147,7 @@ public final class TryLocks implements AutoCloseable {
     }
 
     /**
-     * Tries that still wait for their locks fail, so their coordinators repeat them. Tries that have begun keep their
+     * Tries that still wait for their locks fail, so their coordinators retry them. Tries that have begun keep their
      * locks until they end, and get their answers.
      */
     @Override

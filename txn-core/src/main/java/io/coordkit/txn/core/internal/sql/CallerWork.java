@@ -6,7 +6,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 
 /**
- * Own writes that the coordinator passes to the log on the caller's thread.
+ * Local work that the coordinator passes to the log on the caller's thread.
  *
  * @param limit how long the caller may wait for the log's database
  */

@@ -30,11 +30,14 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs the calls of the transaction log, each on a connection of its own. A call is repeated if the database has rolled
+ * Runs the calls of the transaction log, each on a connection of its own. A call is retried if the database has rolled
  * it back because of another transaction. It is given up after 10 s, but not before the tenth attempt. Thread-safe.
  */
 public final class LogDatabase {
-    /** How many own writes run at the same time. They must leave connections for decisions and renewals. */
+    /**
+     * How many transactions with local work run at the same time. They must leave connections for decisions and
+     * renewals.
+     */
     public static final int OWN_WRITES = 16;
 
     private static final int CALLS_WHILE_LOCKED = 6;
@@ -82,7 +85,7 @@ public final class LogDatabase {
     }
 
     /**
-     * Whether this failure of a call proves that it has stored nothing. A call repeats only such attempts, so its last
+     * Whether this failure of a call proves that it has stored nothing. A call retries only such attempts, so its last
      * failure speaks for all.
      */
     public static boolean hasStoredNothing(Throwable failure) {
@@ -93,7 +96,7 @@ public final class LogDatabase {
                         .anyMatch(WorkFailedException.class::isInstance);
     }
 
-    /** Repeats the write of a commit while the table is locked: until the deadline, and for about a minute at most. */
+    /** Retries the write of a commit while the table is locked: until the deadline, and for about a minute at most. */
     public static TxnRecord whileLocked(TxnProposal proposal, Supplier<TxnRecord> write) {
         for (int call = 1; ; call++) {
             try {
@@ -110,17 +113,17 @@ public final class LogDatabase {
         }
     }
 
-    /** Runs statements without repeats, and throws their failure as it is. */
+    /** Runs statements without retries, and throws their failure as it is. */
     <T> T once(SqlExecutor.Work<T> call) throws SQLException {
         return statements.once(call);
     }
 
-    /** Whether own writes may be {@link CallerWork}; see {@link SqlClient#acceptsCallers}. */
+    /** Whether local work may be {@link CallerWork}; see {@link SqlClient#acceptsCallers}. */
     public boolean acceptsCallers() {
         return acceptsCallers;
     }
 
-    /** As {@link #ask}, for a call that runs these own writes. */
+    /** As {@link #ask}, for a call that runs this local work. */
     public <T> T askWithWork(String what, TransactionalLog.Work writes, WithWork<T> call) {
         if (!(writes instanceof CallerWork ofCaller)) {
             return repeated(what, call, null);
@@ -180,7 +183,9 @@ public final class LogDatabase {
         }
     }
 
-    /** Keeps spare connections while a coordinator uses the log. Applications close coordinators, but seldom logs. */
+    /**
+     * Keeps reserved connections while a coordinator uses the log. Applications close coordinators, but seldom logs.
+     */
     public void joined(String coordinator) {
         change(() -> coordinators.add(coordinator));
     }
@@ -189,7 +194,7 @@ public final class LogDatabase {
         change(() -> coordinators.remove(coordinator));
     }
 
-    /** Returns the spare connections. The log can still be used. */
+    /** Returns the reserved connections. The log can still be used. */
     public void close() {
         change(coordinators::clear);
     }

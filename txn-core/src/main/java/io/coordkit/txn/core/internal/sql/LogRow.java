@@ -31,7 +31,7 @@ final class LogRow {
     /** The columns that {@link #status} reads. */
     static final String STATUS = "gid, state, reason, decided_ms, attention, note";
 
-    /** The columns that {@link #facts} reads. A table of the first release may lack them. */
+    /** The columns that {@link #facts} reads. A table of release 1 may lack them. */
     static final String FACTS = "kind, abort_code, abort_participant, traceparent";
 
     private LogRow() {}

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * Under load, writes the commits of several transactions in one statement. If that does not succeed, each is written
  * alone. This is safe even if the statement has only lost its answer, because each then finds its own row.
  *
- * <p>Own writes and inquiries never come here. Thread-safe.
+ * <p>Local work and outcome queries never come here. Thread-safe.
  */
 public final class SharedDecisions {
     /** So many decisions run side by side. Waiting for each other would save little, and delay their callers. */
@@ -82,7 +82,7 @@ public final class SharedDecisions {
         return decision.answer().whenComplete((entry, failure) -> unanswered.decrementAndGet());
     }
 
-    /** H2 never shares. It can damage a row if a failed statement rolls it back while an inquiry waits for it. */
+    /** H2 never shares. It can damage a row if a failed statement rolls it back while an outcome query waits for it. */
     private boolean mayShare(TxnProposal proposal) {
         return proposal.decision().isCommit()
                 && !table.dialect().damagesAwaitedRows()

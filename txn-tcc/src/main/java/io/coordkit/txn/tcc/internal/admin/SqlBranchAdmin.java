@@ -186,7 +186,7 @@ public final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source,
             if (branch == null || (branch.stored() != State.TRIED && !branch.canStop())) {
                 return branch != null && branch.stored().isStopped();
             }
-            if (branch.end().isEmpty()) { // otherwise the operator would settle the try
+            if (branch.end().isEmpty()) { // otherwise the operator would resolve the try
                 table.noteDecision(sql, branch, commit ? State.CONFIRMED : State.CANCELLED);
             }
             branch.notes().stopFor(Stop.OPERATOR);

@@ -47,8 +47,8 @@ import java.util.Optional;
  *
  * <h2>Operators</h2>
  *
- * An operator's stop cannot hold back a call that has begun either. If that call succeeds before the settling, the row
- * gets a new revision, so the settling is refused. If it succeeds afterwards, the row is marked again.
+ * An operator's stop cannot hold back a call that has begun either. If that call succeeds before the resolution, the
+ * row gets a new revision, so the resolution is rejected. If it succeeds afterwards, the row is marked again.
  */
 public final class ExternalCallGuard {
     private final TccGuardTable rows;
@@ -71,7 +71,7 @@ public final class ExternalCallGuard {
         this.guarantee = guarantee;
     }
 
-    /** Stores the intent. The outside call must be made if the returned row lacks an answer. */
+    /** Stores the intent. The external call must be made if the returned row lacks an answer. */
     public ExternalCallRow beforeTry(Statements sql, BranchCall call) throws SQLException {
         ExternalCallRow row = rows.insert(sql, call, State.TRIED) ? null : table.existing(sql, call);
         if (row == null || row.guard().isNew()) {
@@ -94,7 +94,7 @@ public final class ExternalCallGuard {
     /**
      * Stores the service's answer to a try, whatever the epoch of the call is by now.
      *
-     * @param before the row as it was before the outside call
+     * @param before the row as it was before the external call
      * @param answer empty if the result cannot be stored, although the service has reserved something
      * @return empty if the row has been deleted
      */
@@ -104,7 +104,7 @@ public final class ExternalCallGuard {
         if (row == null) {
             return Optional.empty();
         }
-        // If a cancel has begun without the result, its repeats must send the same data.
+        // If a cancel has begun without the result, its retries must send the same data.
         boolean isWanted = guarantee.isAnswerRepeated() || row.decision() == State.TRIED;
         if (row.answer().isEmpty() && answer.isPresent() && isWanted) {
             table.storeAnswer(sql, call, answer.get());
@@ -119,7 +119,7 @@ public final class ExternalCallGuard {
     }
 
     /**
-     * Stores the decision of a confirm or a cancel. An outside call must be made if the returned row is open.
+     * Stores the decision of a confirm or a cancel. An external call must be made if the returned row is open.
      *
      * @return empty if no try is known
      */
@@ -159,7 +159,7 @@ public final class ExternalCallGuard {
     }
 
     /**
-     * Checks that an outside call without an answer has ended in time.
+     * Checks that an external call without an answer has ended in time.
      *
      * @return empty if the row has been deleted
      */
@@ -171,7 +171,7 @@ public final class ExternalCallGuard {
     /**
      * Ends the branch after the service has confirmed or cancelled it, unless that was too late.
      *
-     * @param before the row as it was before the outside call
+     * @param before the row as it was before the external call
      * @return empty if the row has been deleted
      */
     public Optional<ExternalCallRow> afterEnd(Statements sql, BranchCall call, ExternalCallRow before) throws SQLException {
@@ -222,7 +222,7 @@ public final class ExternalCallGuard {
         }
     }
 
-    /** Whether a cancel must repeat the try first. */
+    /** Whether a cancel must retry the try first. */
     public boolean mustRepeatTry(ExternalCallRow row) {
         return guarantee.isAnswerRepeated() && row.lacksAnswer();
     }

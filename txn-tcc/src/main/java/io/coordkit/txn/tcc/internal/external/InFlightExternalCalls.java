@@ -21,10 +21,10 @@ import java.util.function.Supplier;
  * depend on it. Thread-safe.
  *
  * <p>A call may never return. So it is overtaken once its row has a new revision, for example after an operator has
- * settled it. Retries do not wait for an overtaken call. The {@link ExternalCallGuard} notices if it succeeds late.
+ * resolved it. Retries do not wait for an overtaken call. The {@link ExternalCallGuard} notices if it succeeds late.
  */
 public final class InFlightExternalCalls {
-    /** Short, because a repeat blocks a thread while it waits for the earlier call. */
+    /** Short, because a retry blocks a thread while it waits for the earlier call. */
     private static final Duration MAX_REPEAT_WAIT = Duration.ofSeconds(2);
 
     private final RowTransactions database;
@@ -34,8 +34,8 @@ public final class InFlightExternalCalls {
     private final Set<Running> running = ConcurrentHashMap.newKeySet();
 
     /**
-     * A call that is at the outside service, with the revision at which it has begun. The call alone would be no key,
-     * because all calls after an inquiry are equal.
+     * A call that is at the external service, with the revision at which it has begun. The call alone would be no key,
+     * because all calls after an outcome query are equal.
      */
     private record Running(BranchCall call, int revision) {}
 
@@ -58,7 +58,7 @@ public final class InFlightExternalCalls {
                 .orElseThrow(() -> RowTransactions.stillRunning(call));
     }
 
-    /** Runs the call of the outside service that this row has allowed. */
+    /** Runs the call of the external service that this row has allowed. */
     public <T> T callService(BranchCall call, ExternalCallRow row, Supplier<T> work) {
         Running begun = new Running(call, row.notes().revision);
         running.add(begun);
@@ -84,7 +84,7 @@ public final class InFlightExternalCalls {
                 .toList();
     }
 
-    /** A deleted row has a revision that no call has. Empty if the database fails; the next repeat asks again. */
+    /** A deleted row has a revision that no call has. Empty if the database fails; the next retry asks again. */
     private Optional<Integer> storedRevision(BranchCall call) {
         try {
             return Optional.of(database.run(call, sql -> table.find(sql, BranchKey.of(call)))

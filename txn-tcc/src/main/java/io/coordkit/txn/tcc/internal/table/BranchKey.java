@@ -14,7 +14,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.UUID;
 
-/** The key of a branch's row. Its text is the id that operators use, such as {@code order-17/1}. Immutable. */
+/** The key of a branch's row. Its text is the ID that operators use, such as {@code order-17/1}. Immutable. */
 public record BranchKey(String gid, String branch) {
     public static BranchKey of(BranchCall call) {
         return new BranchKey(call.gid(), call.branch());

@@ -12,12 +12,12 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a branch's row keeps about repeated calls and operators. A usual branch has no notes. They are stored as lines
+ * What a branch's row keeps about retried calls and operators. A usual branch has no notes. They are stored as lines
  * with a name, a space and a value. Not thread-safe: each read of the row gives a new object, which is changed and
  * stored while the row is locked.
  */
 public final class BranchNotes {
-    /** With default settings, that many repeats take one or two minutes. */
+    /** With default settings, that many retries take one or two minutes. */
     public static final int FAILURES_FOR_ATTENTION = 20;
 
     private static final int MAX_HISTORY = 20;
@@ -36,7 +36,7 @@ public final class BranchNotes {
         UNUSABLE_RESULT
     }
 
-    /** The processes in which a repeat has begun and has not returned. */
+    /** The processes in which a retry has begun and has not returned. */
     public final Set<String> runners = new LinkedHashSet<>();
 
     final List<String> history = new ArrayList<>();
@@ -44,7 +44,7 @@ public final class BranchNotes {
     /** Has a meaning only while the branch is stopped. */
     public Stop stop = Stop.DOUBT;
 
-    /** The end for which the last repeat has asked; {@code TRIED} if there was none. */
+    /** The end for which the last retry has asked; {@code TRIED} if there was none. */
     public State decision = State.TRIED;
 
     public int revision;
@@ -110,7 +110,7 @@ public final class BranchNotes {
         return failures >= FAILURES_FOR_ATTENTION;
     }
 
-    /** Whether an open outside branch has the state {@link TccGuardRow#OPEN_WITH_NOTES}. */
+    /** Whether an open external branch has the state {@link TccGuardRow#OPEN_WITH_NOTES}. */
     public boolean mustBeRead() {
         return settlements > 0 || keepsFailing();
     }

@@ -82,7 +82,7 @@ public final class ExternalCallTable {
         set(sql, call, "decision = " + decision.code + ", decided_ms = " + now);
     }
 
-    /** Leaves the epoch as it is, because a newer coordinator may have called during the outside call. */
+    /** Leaves the epoch as it is, because a newer coordinator may have called during the external call. */
     public void storeEnd(Statements sql, BranchCall call, State end) throws SQLException {
         set(sql, call, "state = " + end.code + ", payload = NULL, due_ms = NULL, updated_ms = " + now);
     }

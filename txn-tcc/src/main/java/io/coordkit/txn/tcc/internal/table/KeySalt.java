@@ -14,8 +14,8 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Keeps the idempotency keys of services without a name apart, by a random text for each table of outside calls. A table
- * of the first four releases gets none, because their processes would repeat a try under another key. Thread-safe.
+ * Keeps the idempotency keys of services without a name apart, by a random text for each table of external calls. A
+ * table of releases 1 to 4 gets none, because their processes would retry a try under another key. Thread-safe.
  */
 public final class KeySalt {
     private static final Logger log = LoggerFactory.getLogger(LoggerNames.KEY_SALT);

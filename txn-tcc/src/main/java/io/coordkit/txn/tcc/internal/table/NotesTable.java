@@ -69,7 +69,7 @@ public record NotesTable(TccGuardColumns layout) {
         sql.update("UPDATE " + layout.table() + " SET result = NULL" + TccGuardTable.ONE, key.values());
     }
 
-    /** Lets the memory of an outside service count from this time, because the confirm or cancel has a new key. */
+    /** Lets the memory of an external service count from this time, because the confirm or cancel has a new key. */
     public void storeKeyTime(Statements sql, BranchKey key, Instant time) throws SQLException {
         set(sql, key, "decided_ms = ?", time.toEpochMilli());
     }

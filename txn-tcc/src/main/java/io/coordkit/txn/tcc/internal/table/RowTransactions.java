@@ -18,7 +18,7 @@ public record RowTransactions(SqlExecutor database, BranchTurns turns) {
     private static final Duration RETRY_TIME = Duration.ofSeconds(10);
     public static final SqlRetryPolicy AFTER_CONTENTION = SqlRetryPolicy.afterContention(RETRY_TIME);
 
-    /** For a call, which its caller repeats after a failure. */
+    /** For a call, which its caller retries after a failure. */
     public <T> T run(BranchCall call, SqlExecutor.Work<T> work) {
         return turns.run(call.gid(), call.branch(), RETRY_TIME, () -> inTransaction(call, work))
                 .orElseThrow(() -> stillRunning(call));

@@ -21,7 +21,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Converts the requests and results of one participant. If a try cannot be converted, it is refused, because every
- * repetition would fail again. A confirm or cancel fails, and is repeated.
+ * repetition would fail again. A confirm or cancel fails, and is retried.
  *
  * @param results empty if the try returns no result
  */

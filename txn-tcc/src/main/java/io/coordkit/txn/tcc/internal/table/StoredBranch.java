@@ -159,7 +159,7 @@ public record StoredBranch(
     @Override
     public boolean canSettle(boolean tookEffect) {
         if (stored != State.TRY_IN_DOUBT) {
-            return stored.isStopped() && tookEffect; // an ended branch has no request any more, so nothing can repeat
+            return stored.isStopped() && tookEffect; // an ended branch has no request any more, so nothing can retry
         }
         return !isAtTry() || answer != (tookEffect ? ExternalCallTable.REFUSED : ExternalCallTable.RESERVED);
     }

@@ -11,7 +11,7 @@ import java.util.Objects;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Names and reads the columns that the guard table and the table of outside calls may lack. */
+/** Names and reads the columns that the guard table and the table of external calls may lack. */
 public record TccGuardColumns(Dialect dialect, TableState found, KeySalt salt) {
     private static final Logger log = LoggerFactory.getLogger(LoggerNames.PARTICIPANT);
 

@@ -26,7 +26,7 @@ public record TccGuardRow(
     public static final int DOUBT = 3;
 
     /**
-     * Another code for an open outside branch. Releases that ignore the notes would send an old key. They fail on this
+     * Another code for an open external branch. Releases that ignore the notes would send an old key. They fail on this
      * code, and report the branch.
      */
     public static final int OPEN_WITH_NOTES = 7;

@@ -225,7 +225,7 @@ public final class TccGuardTable {
     }
 
     /**
-     * Marks the branch as in doubt, or removes the mark. Processes of Coordkit's first release do not know this mark,
+     * Marks the branch as in doubt, or removes the mark. Processes of release 1 do not know this mark,
      * and delete all rows of ended branches that are old enough. So the time of a marked row is set to {@link #NEVER}.
      *
      * @return false if there was no mark to remove, or no row
@@ -239,7 +239,7 @@ public final class TccGuardTable {
     }
 
     /**
-     * The values that only the insert writes. A repeated try does not add a missing name, because the commit may have
+     * The values that only the insert writes. A duplicate try does not add a missing name, because the commit may have
      * the name of the first try.
      */
     private List<String> fixedValues(BranchCall call) {
