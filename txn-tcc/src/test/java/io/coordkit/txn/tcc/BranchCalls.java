@@ -11,20 +11,20 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** Acts as the coordinator of branches with the number 1. */
-final class BranchCalls {
+public final class BranchCalls {
     private static final TxnOrigin ORIGIN =
             new TxnOrigin("orders", "first/1", 1, Instant.parse("2200-01-01T00:00:00Z"));
 
     private BranchCalls() {}
 
     /** The answer is {@code done}, {@code failed}, or the code of a refusal. */
-    static CompletableFuture<String> begin(BranchEndpoint participant, String gid, Operation operation, int attempt) {
+    public static CompletableFuture<String> begin(BranchEndpoint participant, String gid, Operation operation, int attempt) {
         return begin(
                 participant,
                 new BranchCall(gid, "1", "payments", operation, attempt, ORIGIN, Payload.of(new byte[] {'a'}), ""));
     }
 
-    static CompletableFuture<String> begin(BranchEndpoint participant, BranchCall call) {
+    public static CompletableFuture<String> begin(BranchEndpoint participant, BranchCall call) {
         return participant
                 .call(call)
                 .thenApply(reply -> reply instanceof BranchReply.Refused refused

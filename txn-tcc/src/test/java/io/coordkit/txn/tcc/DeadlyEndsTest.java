@@ -11,6 +11,8 @@ import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.BranchDetails;
 import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.tcc.external.OutsideDatabase;
+import io.coordkit.txn.tcc.external.PaymentSteps;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;

@@ -12,35 +12,35 @@ import org.jdbi.v3.core.Jdbi;
 import org.jspecify.annotations.Nullable;
 
 /** Reserves one piece of a product, and writes one row for each confirm. A try returns its gid. Thread-safe. */
-final class ListedStock implements TccListSteps<String, String>, AutoCloseable {
-    static final ParticipantType<String, String> TYPE = ParticipantType.of("stock", Codec.text(), Codec.text());
+public final class ListedStock implements TccListSteps<String, String>, AutoCloseable {
+    public static final ParticipantType<String, String> TYPE = ParticipantType.of("stock", Codec.text(), Codec.text());
 
-    final HikariDataSource pool = new HikariDataSource();
+    public final HikariDataSource pool = new HikariDataSource();
 
     /** The gids of each list that has begun. */
-    final Queue<List<String>> lists = new ConcurrentLinkedQueue<>();
+    public final Queue<List<String>> lists = new ConcurrentLinkedQueue<>();
 
     /** The gid of each single confirm that has begun. */
-    final Queue<String> alone = new ConcurrentLinkedQueue<>();
+    public final Queue<String> alone = new ConcurrentLinkedQueue<>();
 
-    volatile Try<String, String> afterTry = (step, product) -> null;
-    volatile End<String, String> beforeConfirm = (step, product, result) -> {};
-    volatile ListEnd<String, String> beforeList = list -> {};
-    volatile ListEnd<String, String> afterList = list -> {};
+    public volatile Try<String, String> afterTry = (step, product) -> null;
+    public volatile End<String, String> beforeConfirm = (step, product, result) -> {};
+    public volatile ListEnd<String, String> beforeList = list -> {};
+    public volatile ListEnd<String, String> afterList = list -> {};
 
-    ListedStock(String url) {
+    public ListedStock(String url) {
         pool.setJdbcUrl(url);
         pool.setMinimumIdle(0);
     }
 
-    ListedStock withTables() {
+    public ListedStock withTables() {
         execute("CREATE TABLE product (id VARCHAR(20) PRIMARY KEY, reserved INT)");
         execute("CREATE TABLE sale (gid VARCHAR(64), branch VARCHAR(32), result VARCHAR(64))");
         execute("INSERT INTO product VALUES ('book', 0), ('pen', 0)");
         return this;
     }
 
-    static void change(Handle handle, String product, int pieces) {
+    public static void change(Handle handle, String product, int pieces) {
         handle.execute("UPDATE product SET reserved = reserved + ? WHERE id = ?", pieces, product);
     }
 
@@ -78,20 +78,20 @@ final class ListedStock implements TccListSteps<String, String>, AutoCloseable {
     }
 
     /** The gids of the committed confirms that have got the result of their own try. */
-    List<String> sold() {
+    public List<String> sold() {
         return texts("SELECT gid FROM sale WHERE gid = result");
     }
 
-    int reserved() {
+    public int reserved() {
         return Integer.parseInt(texts("SELECT SUM(reserved) FROM product").get(0));
     }
 
-    List<String> texts(String query) {
+    public List<String> texts(String query) {
         return Jdbi.create(pool)
                 .withHandle(handle -> handle.select(query).mapTo(String.class).list());
     }
 
-    void execute(String sql) {
+    public void execute(String sql) {
         Jdbi.create(pool).useHandle(handle -> handle.execute(sql));
     }
 

@@ -18,6 +18,7 @@ import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnOrigin;
+import io.coordkit.txn.tcc.external.OutsideDatabase;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayDeque;

@@ -9,6 +9,8 @@ import io.coordkit.internal.WorkGate;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.CoordkitServers;
 import io.coordkit.testkit.server.Servers;
+import io.coordkit.txn.tcc.external.OutsideDatabase;
+import io.coordkit.txn.tcc.external.PaymentSteps;
 import io.coordkit.txn.tcc.internal.table.StoredBranch;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;

@@ -15,6 +15,8 @@ import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.spi.TxnOrigin;
+import io.coordkit.txn.tcc.external.OutsideDatabase;
+import io.coordkit.txn.tcc.external.PaymentSteps;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,0 +1,176 @@
+package io.coordkit.txn.tcc.bank;
+
+import com.zaxxer.hikari.HikariConfig;
+import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.CoordException;
+import io.coordkit.testkit.TestSize;
+import io.coordkit.txn.Codec;
+import io.coordkit.txn.LogUnavailableException;
+import io.coordkit.txn.Outcome;
+import io.coordkit.txn.ParticipantType;
+import io.coordkit.txn.Tcc;
+import io.coordkit.txn.core.LogInquiries;
+import io.coordkit.txn.core.RetrySchedule;
+import io.coordkit.txn.core.SqlTxnLog;
+import io.coordkit.txn.spi.TxnLog;
+import io.coordkit.txn.tcc.GuardedParticipant;
+import io.coordkit.txn.tcc.TccCoordinator;
+import java.io.BufferedReader;
+import java.io.IOException;
+import java.io.InputStreamReader;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import org.jdbi.v3.core.Jdbi;
+import org.jdbi.v3.core.JdbiException;
+
+/**
+ * A process with a coordinator on a shared log, and with the participants of two or more banks. It makes transfers from
+ * one bank to one or two others, and prints each outcome. On {@code rest} it stops and prints the same word; on
+ * {@code work} it continues.
+ */
+final class BankProcess {
+    static final Duration LEASE = Duration.ofSeconds(2);
+    /** For tests with a database that works. */
+    static final Duration MAX_WAIT = Duration.ofSeconds(30);
+
+    private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
+    private static final int CLIENTS = 4;
+    /** Saves processor time. The pause is inside the transaction, so that faults still hit open transactions. */
+    private static final Duration PAUSE = Duration.ofMillis(TestSize.of(80, 0));
+
+    private final String name;
+    private final int banks;
+    private final int accounts;
+    private final Tcc tcc;
+    private final AtomicInteger number = new AtomicInteger();
+    /** One permit for each client. Taking all permits shows that no client is working. */
+    private final Semaphore working = new Semaphore(CLIENTS, true);
+
+    private BankProcess(String name, int banks, int accounts, Tcc tcc) {
+        this.name = name;
+        this.banks = banks;
+        this.accounts = accounts;
+        this.tcc = tcc;
+    }
+
+    /**
+     * Arguments: the coordinator's name, the prefix of its gids, the number of accounts in each bank, and the URLs of
+     * the log and the banks.
+     */
+    public static void main(String[] args) throws IOException {
+        // All failures here are caused on purpose.
+        System.setProperty("org.slf4j.simpleLogger.defaultLogLevel", "off");
+        BankProcess process = open(args);
+        System.out.println("open");
+        for (int client = 0; client < CLIENTS; client++) {
+            new Thread(process::transferForEver, "client-" + client).start();
+        }
+        process.obey();
+    }
+
+    private static BankProcess open(String[] args) {
+        int banks = args.length - 4;
+        int accounts = Integer.parseInt(args[2]);
+        while (true) {
+            try {
+                TxnLog log = SqlTxnLog.using(pool(args[3], SHORT_TIMEOUT));
+                TccCoordinator.Builder builder = TccCoordinator.builder()
+                        .log(log)
+                        .name(args[0])
+                        .lease(LEASE)
+                        .callTimeout(Duration.ofSeconds(2))
+                        .maxAttempts(100_000)
+                        .retry(RetrySchedule.DEFAULTS.withWaits(Duration.ofMillis(20), Duration.ofMillis(500)));
+                for (int bank = 0; bank < banks; bank++) {
+                    builder.participant(participant(bank), bank(bank, args[4 + bank], SHORT_TIMEOUT, accounts, log));
+                }
+                return new BankProcess(args[1], banks, accounts, builder.open());
+            } catch (CoordException | JdbiException e) {
+                // The database is down at the moment.
+                LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
+            }
+        }
+    }
+
+    private void obey() throws IOException {
+        BufferedReader orders = new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+        for (String order = orders.readLine(); order != null; order = orders.readLine()) {
+            if (order.equals("rest")) {
+                working.acquireUninterruptibly(CLIENTS);
+                System.out.println("rest");
+            } else {
+                working.release(CLIENTS);
+            }
+        }
+        Runtime.getRuntime().halt(0);
+    }
+
+    private void transferForEver() {
+        try {
+            while (true) {
+                working.acquire();
+                try {
+                    transfer(name + "-" + number.incrementAndGet());
+                } catch (LogUnavailableException e) {
+                    // The log's database is down at the moment.
+                    LockSupport.parkNanos(Duration.ofMillis(20).toNanos());
+                } finally {
+                    working.release();
+                }
+            }
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void transfer(String gid) throws InterruptedException {
+        ThreadLocalRandom random = ThreadLocalRandom.current();
+        int from = random.nextInt(banks);
+        int amount = random.nextInt(2, 300);
+        boolean split = banks > 2 && random.nextInt(3) == 0;
+        Outcome<String> outcome = tcc.begin(gid).run(tx -> {
+            tx.enlist(participant(from), BankAccounts.payload("out", random.nextInt(accounts), amount));
+            LockSupport.parkNanos(PAUSE.toNanos());
+            int part = split ? amount / 2 : amount;
+            if (split) {
+                tx.enlist(
+                        participant((from + 2) % banks),
+                        BankAccounts.payload("in", random.nextInt(accounts), amount - part));
+            }
+            return tx.enlist(
+                    participant((from + 1) % banks), BankAccounts.payload("in", random.nextInt(accounts), part));
+        });
+        System.out.println(gid + " " + outcome.getClass().getSimpleName());
+    }
+
+    private static String participant(int bank) {
+        return "bank-" + bank;
+    }
+
+    /** @param connectionTimeout how long to wait for a connection */
+    static GuardedParticipant bank(int bank, String url, Duration connectionTimeout, int accounts, TxnLog log) {
+        HikariDataSource pool = pool(url, connectionTimeout);
+        Codec<String[]> payloads = Codec.of(words -> Codec.text().write(String.join(" ", words)), BankAccounts::read);
+        return GuardedParticipant.on(
+                        pool,
+                        ParticipantType.of(participant(bank), payloads),
+                        new BankAccounts(Jdbi.create(pool), accounts).withLists())
+                .reservationTtl(Duration.ofMillis(500))
+                .asks("default", LogInquiries.on(log))
+                .open();
+    }
+
+    static HikariDataSource pool(String url, Duration connectionTimeout) {
+        HikariConfig config = new HikariConfig();
+        config.setJdbcUrl(url);
+        config.setMaximumPoolSize(10);
+        config.setMinimumIdle(0);
+        config.setConnectionTimeout(connectionTimeout.toMillis());
+        config.setInitializationFailTimeout(-1);
+        return new HikariDataSource(config);
+    }
+}

@@ -1,0 +1,18 @@
+package io.coordkit.txn.tcc.external;
+
+import io.coordkit.testkit.server.Servers;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.extension.RegisterExtension;
+
+@Tag("extended")
+class PostgreSqlOutsideTest extends OutsideCases {
+    @RegisterExtension
+    static final OutsideDatabase DATABASE =
+            new OutsideDatabase(() -> Servers.shared().postgreSql().createDatabase("outside_calls"));
+
+    @Override
+    DataSource database() {
+        return DATABASE.pool();
+    }
+}
