@@ -45,7 +45,7 @@ import org.postgresql.PGConnection;
  * the answer. If the process itself dies, its connections are closed, and its later calls have no effect and no answer.
  * Thread-safe.
  */
-final class FragileProcess {
+public final class FragileProcess {
     /** Methods that are called only if a database ends a branch by itself. They are no points. */
     private static final Set<String> NOT_USED =
             Set.of("forget", "isSameRM", "getTransactionTimeout", "setTransactionTimeout");
@@ -64,7 +64,7 @@ final class FragileProcess {
     static final String DECIDING_COMMIT = "last-resource commit";
 
     /** What dies or is lost. */
-    enum Victim {
+    public enum Victim {
         PROCESS,
         CONNECTION,
         SERVER,
@@ -75,7 +75,7 @@ final class FragileProcess {
     }
 
     /** A point at which something dies. */
-    record Point(String what, boolean after, Victim victim) {
+    public record Point(String what, boolean after, Victim victim) {
         String key() {
             return what + (after ? " answered" : " called");
         }
@@ -150,12 +150,12 @@ final class FragileProcess {
     private volatile boolean dead;
 
     /** @param occurrence which passing of the point counts, from 1; 0 for never */
-    FragileProcess(Point fatal, int occurrence) {
+    public FragileProcess(Point fatal, int occurrence) {
         this(fatal, occurrence, () -> {});
     }
 
     /** @param death runs when the process dies, and again when one of its threads makes a call after that */
-    FragileProcess(Point fatal, int occurrence, Runnable death) {
+    public FragileProcess(Point fatal, int occurrence, Runnable death) {
         this.death = death;
         this.fatal = fatal;
         this.occurrence = occurrence;
@@ -165,7 +165,7 @@ final class FragileProcess {
         return Map.copyOf(passed);
     }
 
-    boolean isDead() {
+    public boolean isDead() {
         return dead;
     }
 
@@ -235,12 +235,16 @@ final class FragileProcess {
         return key.equals(fatal.key()) && times == occurrence && fired.compareAndSet(false, true);
     }
 
-    TxnLog around(TxnLog log) {
+    public TxnLog around(TxnLog log) {
         return around(log, () -> {});
     }
 
-    /** @param kill kills the server and starts it again, or does something else to it */
-    TxnLog around(TxnLog log, Runnable kill) {
+    /**
+     * Returns the log as this process sees it.
+     *
+     * @param kill kills the server and starts it again, or does something else to it
+     */
+    public TxnLog around(TxnLog log, Runnable kill) {
         StoredLogId.of(log, "test/1"); // so that the first decision that passes is a transaction's
         return (TxnLog) Proxy.newProxyInstance(
                 TxnLog.class.getClassLoader(), log.getClass().getInterfaces(), (proxy, method, arguments) -> {
@@ -293,8 +297,12 @@ final class FragileProcess {
         });
     }
 
-    /** @param kill kills the server and starts it again */
-    XADataSource around(XADataSource source, Runnable kill) {
+    /**
+     * Returns the data source as this process sees it.
+     *
+     * @param kill kills the server and starts it again
+     */
+    public XADataSource around(XADataSource source, Runnable kill) {
         return (XADataSource) Proxy.newProxyInstance(
                 XADataSource.class.getClassLoader(),
                 new Class<?>[] {XADataSource.class},

@@ -12,14 +12,14 @@ import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
 
 /** A data source that runs a task before it sends the commit of a prepared branch. */
-final class HookedCommits {
+public final class HookedCommits {
     private static final Set<Class<?>> WRAPPED =
             Set.of(XAConnection.class, XAResource.class, Connection.class, Statement.class);
 
     private HookedCommits() {}
 
     /** The task may delay the commit, or fail it with a runtime exception, as a driver does that has lost its server. */
-    static XADataSource of(XADataSource source, Runnable beforeCommit) {
+    public static XADataSource of(XADataSource source, Runnable beforeCommit) {
         return hooked(XADataSource.class, source, beforeCommit);
     }
 

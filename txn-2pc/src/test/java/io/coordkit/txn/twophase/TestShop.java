@@ -41,10 +41,10 @@ import org.h2.jdbcx.JdbcDataSource;
 import org.jdbi.v3.core.Jdbi;
 
 /** A new database with the table {@code item}, and a transaction log. Closes what a test has opened on them. */
-final class TestShop implements AutoCloseable {
-    static final Duration MAX_WAIT = Duration.ofSeconds(20);
+public final class TestShop implements AutoCloseable {
+    public static final Duration MAX_WAIT = Duration.ofSeconds(20);
 
-    enum Kind {
+    public enum Kind {
         H2,
         MARIADB,
         POSTGRESQL
@@ -57,7 +57,7 @@ final class TestShop implements AutoCloseable {
     private final TxnLog log = SqlTxnLog.using(logDatabase);
     private final Deque<Runnable> closing = new ArrayDeque<>(List.of(logDatabase::dispose));
 
-    TestShop(Kind kind) {
+    public TestShop(Kind kind) {
         this(database -> switch (kind) {
             case H2 -> Servers.shared().h2().createDatabase(database);
             case MARIADB -> Servers.shared().mariaDb().createDatabase(database);
@@ -66,33 +66,33 @@ final class TestShop implements AutoCloseable {
     }
 
     /** @param createDatabase creates the database of that name, and returns its URL */
-    TestShop(UnaryOperator<String> createDatabase) {
+    public TestShop(UnaryOperator<String> createDatabase) {
         url = createDatabase.apply(name);
         execute("CREATE TABLE item (id VARCHAR(64) PRIMARY KEY)");
     }
 
     /** The name of the database. No other test uses names that begin with it. */
-    String name() {
+    public String name() {
         return name;
     }
 
-    String url() {
+    public String url() {
         return url;
     }
 
-    XADataSource source() {
+    public XADataSource source() {
         return XaSources.of(url);
     }
 
-    TxnLog log() {
+    public TxnLog log() {
         return log;
     }
 
-    void execute(String... statements) {
+    public void execute(String... statements) {
         Jdbi.create(url).useHandle(db -> List.of(statements).forEach(db::execute));
     }
 
-    List<String> query(String sql) {
+    public List<String> query(String sql) {
         return Jdbi.create(url)
                 .withHandle(db -> db.select(sql).mapTo(String.class).list());
     }
@@ -102,40 +102,40 @@ final class TestShop implements AutoCloseable {
         return url.startsWith("jdbc:postgresql:") ? "SELECT gid FROM pg_prepared_xacts" : "XA RECOVER";
     }
 
-    List<String> items() {
+    public List<String> items() {
         return query("SELECT id FROM item ORDER BY id");
     }
 
     /** A coordinator that knows the database as "shop". */
-    TwoPhaseCoordinator.Builder builder(XaDatabase database, boolean onePhase) {
+    public TwoPhaseCoordinator.Builder builder(XaDatabase database, boolean onePhase) {
         TwoPhaseCoordinator.Builder builder =
                 TwoPhaseCoordinator.builder().log(log).lease(MAX_WAIT).database(database);
         return onePhase ? builder.onePhase() : builder;
     }
 
-    TwoPhase coordinator(XADataSource source, boolean onePhase) {
+    public TwoPhase coordinator(XADataSource source, boolean onePhase) {
         return open(builder(XaDatabase.of("shop", source), onePhase));
     }
 
-    TwoPhase open(TwoPhaseCoordinator.Builder builder) {
+    public TwoPhase open(TwoPhaseCoordinator.Builder builder) {
         TwoPhase coordinator = builder.open();
         closing.push(coordinator::close);
         return coordinator;
     }
 
     /** A participant whose log never decides. */
-    static XaParticipant.Builder<byte[]> participant(XaDatabase database, XaParticipant.Work<byte[]> work) {
+    public static XaParticipant.Builder<byte[]> participant(XaDatabase database, XaParticipant.Work<byte[]> work) {
         return XaParticipant.on(database, work, bytes -> bytes)
                 .asks("home", inquiry -> CompletableFuture.completedStage(new InquiryReply.Undecided()));
     }
 
-    XaParticipant<byte[]> open(XaParticipant.Builder<byte[]> builder) {
+    public XaParticipant<byte[]> open(XaParticipant.Builder<byte[]> builder) {
         XaParticipant<byte[]> participant = builder.open();
         closing.push(participant::close);
         return participant;
     }
 
-    static <T> Outcome<T> run(TwoPhase coordinator, String gid, TwoPhaseBody<T> body) throws InterruptedException {
+    public static <T> Outcome<T> run(TwoPhase coordinator, String gid, TwoPhaseBody<T> body) throws InterruptedException {
         return coordinator.begin(gid).timeout(MAX_WAIT).awaitPhase2(MAX_WAIT).run(body);
     }
 
@@ -143,7 +143,7 @@ final class TestShop implements AutoCloseable {
      * Asserts that a transaction with these statements is aborted. On a stalled machine, a short timeout may pass
      * in the body. The transaction is then rolled back too, but its run throws the body's failure.
      */
-    static void assertAborted(TwoPhase coordinator, Duration timeout, String... statements)
+    public static void assertAborted(TwoPhase coordinator, Duration timeout, String... statements)
             throws InterruptedException {
         AtomicBoolean hasWritten = new AtomicBoolean();
         long began = System.nanoTime();
@@ -162,7 +162,7 @@ final class TestShop implements AutoCloseable {
     }
 
     /** Runs statements in the transaction, and returns "done". */
-    static String write(TwoPhaseTransaction tx, String... statements) throws SQLException {
+    public static String write(TwoPhaseTransaction tx, String... statements) throws SQLException {
         try (Statement statement = tx.connection("shop").createStatement()) {
             for (String sql : statements) {
                 statement.execute(sql);
@@ -172,29 +172,29 @@ final class TestShop implements AutoCloseable {
     }
 
     /** Returns the ID that marks the branches of a log's coordinators in the connection's database. */
-    static String owner(Connection connection, String logIdentity) throws SQLException {
+    public static String owner(Connection connection, String logIdentity) throws SQLException {
         Statements sql = Statements.on(connection);
         QualifiedTable table = TableCatalog.of(sql, Optional.empty()).ensure(sql, ResourceName.TABLE, XaDatabase.class);
         XaDialect server = XaDialect.of(sql, XaDatabase.of("unused", new JdbcDataSource()));
         return ResourceName.in(sql, server, table, logIdentity).owner(sql);
     }
 
-    static String insert(String id) {
+    public static String insert(String id) {
         return "INSERT INTO item VALUES ('" + id + "')";
     }
 
-    static BranchReply call(BranchEndpoint participant, String gid, Operation operation) {
+    public static BranchReply call(BranchEndpoint participant, String gid, Operation operation) {
         return call(participant, gid, operation, Instant.now().plus(MAX_WAIT));
     }
 
-    static BranchReply call(BranchEndpoint participant, String gid, Operation operation, Instant deadline) {
+    public static BranchReply call(BranchEndpoint participant, String gid, Operation operation, Instant deadline) {
         return participant
                 .call(callOf(gid, operation, 1, deadline))
                 .toCompletableFuture()
                 .join();
     }
 
-    static BranchCall callOf(String gid, Operation operation, int attempt, Instant deadline) {
+    public static BranchCall callOf(String gid, Operation operation, int attempt, Instant deadline) {
         TxnOrigin origin = new TxnOrigin("home", "dead/1", 1, deadline);
         return new BranchCall(gid, "1", "shop", operation, attempt, origin, Payload.of(new byte[1]), "");
     }

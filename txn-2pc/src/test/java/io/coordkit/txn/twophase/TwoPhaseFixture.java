@@ -38,7 +38,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 /** The two databases, the log and the coordinators for the rules of {@link TwoPhaseContract}. */
-abstract class TwoPhaseFixture {
+public abstract class TwoPhaseFixture {
     static final Duration SECOND = Duration.ofSeconds(1);
     static final Duration MAX_WAIT = SECOND.multipliedBy(20);
 
@@ -141,7 +141,7 @@ abstract class TwoPhaseFixture {
         }
     }
 
-    static void execute(Connection connection, String sql) throws SQLException {
+    public static void execute(Connection connection, String sql) throws SQLException {
         try (Statement statement = connection.createStatement()) {
             statement.execute(sql);
         }
@@ -269,7 +269,7 @@ abstract class TwoPhaseFixture {
         return branch.xid();
     }
 
-    static long number(Connection connection) throws SQLException {
+    public static long number(Connection connection) throws SQLException {
         String query = switch (Dialect.of(connection).kind()) {
             case H2 -> "SELECT SESSION_ID()";
             case MYSQL -> "SELECT CONNECTION_ID()";

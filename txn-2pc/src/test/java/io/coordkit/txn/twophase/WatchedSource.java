@@ -9,7 +9,7 @@ import javax.sql.XAConnection;
 import javax.sql.XADataSource;
 
 /** A data source that runs a task before a connection is opened or reused. */
-final class WatchedSource {
+public final class WatchedSource {
     /** The check for a read-only server begins with the last one. */
     private static final Set<String> METHODS = Set.of("getXAConnection", "isValid", "getNetworkTimeout");
 
@@ -17,11 +17,11 @@ final class WatchedSource {
 
     /** The task. If it fails, a new connection is refused, and a reused one counts as broken. */
     @FunctionalInterface
-    interface Watch {
+    public interface Watch {
         void wanted() throws SQLException;
     }
 
-    static XADataSource of(XADataSource source, Watch watch) {
+    public static XADataSource of(XADataSource source, Watch watch) {
         return watched(XADataSource.class, source, watch);
     }
 

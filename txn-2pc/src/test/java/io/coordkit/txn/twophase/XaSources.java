@@ -6,10 +6,10 @@ import org.h2.jdbcx.JdbcDataSource;
 import org.postgresql.xa.PGXADataSource;
 
 /** XA data sources for the databases of the tests. */
-final class XaSources {
+public final class XaSources {
     private XaSources() {}
 
-    static XADataSource of(String jdbcUrl) {
+    public static XADataSource of(String jdbcUrl) {
         if (jdbcUrl.startsWith("jdbc:postgresql:")) {
             PGXADataSource source = new PGXADataSource();
             source.setUrl(jdbcUrl);

@@ -1,9 +1,0 @@
-package io.coordkit.txn.twophase;
-
-import io.coordkit.testkit.server.Servers;
-
-class MariaDbLockedLogTest extends LockedLogCases {
-    MariaDbLockedLogTest() {
-        super(Servers.shared().mariaDb());
-    }
-}

@@ -1,9 +1,0 @@
-package io.coordkit.txn.twophase;
-
-import io.coordkit.testkit.server.SqlEndpoint;
-
-class MariaDbStalledReplicaTest extends StalledReplicaCases {
-    MariaDbStalledReplicaTest() {
-        super(SqlEndpoint.mariaDbSemiSync());
-    }
-}
