@@ -20,7 +20,6 @@ import java.util.regex.Pattern;
  */
 public final class VersionConflict {
 
-
     /** The class of the missing member, as in {@code 'void io.vertx.core.Vertx.close(int)'}. */
     private static final Pattern OWNER = Pattern.compile("([\\w.$]+)\\.[\\w$<>]+\\(");
 
@@ -31,8 +30,7 @@ public final class VersionConflict {
 
     /** Returns the explanation if the failure or one of its causes is a linkage error. */
     public static Optional<ConfigurationException> in(Throwable failure) {
-        return Causes.first(LinkageError.class, failure)
-                .map(VersionConflict::explain);
+        return Causes.first(LinkageError.class, failure).map(VersionConflict::explain);
     }
 
     /**

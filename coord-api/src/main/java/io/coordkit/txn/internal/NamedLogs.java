@@ -102,6 +102,7 @@ public final class NamedLogs {
     }
 
     private static boolean isForeign(Throwable failure) {
-        return Causes.unwrap(failure) instanceof TxnException refusal && refusal.kind() == CoordException.Kind.NOT_CONFIGURED;
+        return Causes.unwrap(failure) instanceof TxnException refusal
+                && refusal.kind() == CoordException.Kind.NOT_CONFIGURED;
     }
 }

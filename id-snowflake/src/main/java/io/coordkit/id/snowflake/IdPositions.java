@@ -68,7 +68,8 @@ final class IdPositions {
      *
      * @param used the latest time unit in which IDs may have been issued
      */
-    IdPositions(SnowflakeClock first, SnowflakeOptions options, LongSupplier ticker, InstantSource wallClock, long used) {
+    IdPositions(
+            SnowflakeClock first, SnowflakeOptions options, LongSupplier ticker, InstantSource wallClock, long used) {
         this(first.onWallClock(used), options, ticker, wallClock);
         if (clock.borrow() > 0) {
             last.set(layout.endOf(used));

@@ -30,11 +30,7 @@ final class LeaseRenewer implements Heartbeat.Lease {
     private volatile WorkerId workerId;
 
     LeaseRenewer(
-            String tag,
-            WorkerLeaseSource source,
-            SnowflakeOptions options,
-            CoordObserver observer,
-            WorkerId first) {
+            String tag, WorkerLeaseSource source, SnowflakeOptions options, CoordObserver observer, WorkerId first) {
         this.tag = tag;
         this.source = source;
         this.options = options;

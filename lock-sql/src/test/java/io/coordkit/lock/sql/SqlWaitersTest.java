@@ -83,9 +83,7 @@ class SqlWaitersTest {
                     .as("wake-ups although the lock was never free")
                     .hasValue(0);
             long polls = pollingCost - reservingCost;
-            assertThat(polls)
-                    .isPositive()
-                    .isLessThanOrEqualTo((measured.dividedBy(SqlWakeups.MAX_POLL) + 1) * CLIENTS);
+            assertThat(polls).isPositive().isLessThanOrEqualTo((measured.dividedBy(SqlWakeups.MAX_POLL) + 1) * CLIENTS);
             // A reservation takes two statements. All clients that poll at the same moment may renew it.
             assertThat(reservingCost / 2L).isPositive().isLessThan(polls * 3 / 4);
         }

@@ -291,8 +291,7 @@ final class InDoubtScan {
     }
 
     private static String reason(@Nullable Throwable failure) {
-        Throwable cause =
-                failure == null ? null : Causes.unwrap(failure);
+        Throwable cause = failure == null ? null : Causes.unwrap(failure);
         return cause == null || cause.getMessage() == null ? String.valueOf(cause) : cause.getMessage();
     }
 }

@@ -135,7 +135,8 @@ public final class TestShop implements AutoCloseable {
         return participant;
     }
 
-    public static <T> Outcome<T> run(TwoPhase coordinator, String gid, TwoPhaseBody<T> body) throws InterruptedException {
+    public static <T> Outcome<T> run(TwoPhase coordinator, String gid, TwoPhaseBody<T> body)
+            throws InterruptedException {
         return coordinator.begin(gid).timeout(MAX_WAIT).awaitPhase2(MAX_WAIT).run(body);
     }
 

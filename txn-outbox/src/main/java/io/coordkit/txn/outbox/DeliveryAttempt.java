@@ -89,7 +89,8 @@ final class DeliveryAttempt {
     private void send(Message message) throws Exception {
         if (target.destination() instanceof AsyncDestination async) {
             stage = inContext(message, () -> AttachedStages.send(async, message));
-            var unused = stage.whenComplete((result, failure) -> answered(failure == null ? null : Causes.unwrap(failure)));
+            var unused =
+                    stage.whenComplete((result, failure) -> answered(failure == null ? null : Causes.unwrap(failure)));
             unused = batch.givenUp.thenRun(() -> answered(new TimeoutException()));
             if (!target.freesThreads()) {
                 answer.get();

@@ -131,7 +131,8 @@ final class ConfirmCancelCrashCounts implements CrashCounter.Counts<BranchCall> 
                     closes.found().lack().orElseThrow());
         }
         if (layout.isExternal() || !closes.found().isUsable()) {
-            calls.forEach(call -> crashes.takeBack(call, () -> database.run(call, sql -> storeReturn(sql, call, null))));
+            calls.forEach(call ->
+                    crashes.takeBack(call, () -> database.run(call, sql -> storeReturn(sql, call, null))));
         }
     }
 

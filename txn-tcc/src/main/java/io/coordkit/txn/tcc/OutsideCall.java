@@ -3,7 +3,6 @@ package io.coordkit.txn.tcc;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.tcc.internal.table.BranchKey;
-import java.util.UUID;
 
 /**
  * An external call: one call from a participant to an external service, such as a payment provider. All its values are

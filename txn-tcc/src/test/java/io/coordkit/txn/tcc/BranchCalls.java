@@ -18,7 +18,8 @@ public final class BranchCalls {
     private BranchCalls() {}
 
     /** The answer is {@code done}, {@code failed}, or the code of a refusal. */
-    public static CompletableFuture<String> begin(BranchEndpoint participant, String gid, Operation operation, int attempt) {
+    public static CompletableFuture<String> begin(
+            BranchEndpoint participant, String gid, Operation operation, int attempt) {
         return begin(
                 participant,
                 new BranchCall(gid, "1", "payments", operation, attempt, ORIGIN, Payload.of(new byte[] {'a'}), ""));

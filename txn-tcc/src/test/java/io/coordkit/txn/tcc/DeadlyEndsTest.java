@@ -53,7 +53,12 @@ class DeadlyEndsTest {
     void theSame_withRealProcesses(boolean isExternal, Operation end, @TempDir Path folder) {
         assertStopped(isExternal, end, life -> {
             try (ChildJvm process = ChildJvm.start(
-                    DeadlyEndsTest.class, folder.resolve("life-" + life), url, "" + isExternal, end.name(), "" + life)) {
+                    DeadlyEndsTest.class,
+                    folder.resolve("life-" + life),
+                    url,
+                    "" + isExternal,
+                    end.name(),
+                    "" + life)) {
                 return process.waitFor(Duration.ofMinutes(2)).orElseThrow() == KILLED;
             }
         });

@@ -46,7 +46,10 @@ public final class RedisFailure {
      * script has then changed nothing, so it can be retried.
      */
     public static boolean isFromReplica(Throwable failure) {
-        return Causes.chain(failure).anyMatch(cause -> REFUSED_WRITE.matcher(String.valueOf(cause.getMessage())).find());
+        return Causes.chain(failure)
+                .anyMatch(cause -> REFUSED_WRITE
+                        .matcher(String.valueOf(cause.getMessage()))
+                        .find());
     }
 
     /**
@@ -54,7 +57,10 @@ public final class RedisFailure {
      * innermost cause, or {@link #SILENCE} for a timeout.
      */
     public static String reason(Throwable failure) {
-        Throwable root = Causes.chain(failure).filter(BackendUnreachableException.class::isInstance).findFirst().orElseGet(() -> Causes.root(failure));
+        Throwable root = Causes.chain(failure)
+                .filter(BackendUnreachableException.class::isInstance)
+                .findFirst()
+                .orElseGet(() -> Causes.root(failure));
         if (root instanceof TimeoutException) {
             return SILENCE;
         }

@@ -63,8 +63,7 @@ final class LettuceFailure {
 
     /** Converts a failure to the exception with which calls of a connection fail. */
     static BackendUnreachableException converted(Throwable failure) {
-        Throwable cause =
-                Causes.unwrap(failure);
+        Throwable cause = Causes.unwrap(failure);
         String reason = reason(failure);
         // Lettuce cancels the calls of a connection that is closed. A fence passes this cause on to its caller.
         return new BackendUnreachableException(

@@ -71,8 +71,7 @@ public final class FrameworkConnectionTimeout extends LimitedStatements {
      */
     public void explainTimeout(Exception failure) throws SQLTimeoutException {
         boolean isTimeout = SqlFailureKind.of(failure) == SqlFailureKind.LOST_CONNECTION
-                && Causes.chain(failure)
-                        .anyMatch(SocketTimeoutException.class::isInstance);
+                && Causes.chain(failure).anyMatch(SocketTimeoutException.class::isInstance);
         if (isTimeout && isLost) {
             try {
                 cancelAfterLoss(answerLimit());

@@ -34,7 +34,8 @@ public final class ReservedConnectionKeeper implements PoolReserve {
         try {
             Uninterruptibly.get(kept, MAX_WAIT);
         } catch (ExecutionException | TimeoutException e) {
-            LoggerFactory.getLogger(ReservedConnectionKeeper.class).debug("The kit starts without spare connections", e);
+            LoggerFactory.getLogger(ReservedConnectionKeeper.class)
+                    .debug("The kit starts without spare connections", e);
         }
         return () -> {
             var unused = kept.thenAccept(shares -> shares.forEach(share -> client.releaseWhilePaused(share.release())));
@@ -68,7 +69,8 @@ public final class ReservedConnectionKeeper implements PoolReserve {
             new SqlExecutor(client, "The database", ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE)
                     .once(session -> context.searchPath(client.source(), session));
         } catch (SQLException | RuntimeException e) { // the first component that needs the database reports this
-            LoggerFactory.getLogger(ReservedConnectionKeeper.class).debug("The kit starts without knowing its schema", e);
+            LoggerFactory.getLogger(ReservedConnectionKeeper.class)
+                    .debug("The kit starts without knowing its schema", e);
         }
     }
 }

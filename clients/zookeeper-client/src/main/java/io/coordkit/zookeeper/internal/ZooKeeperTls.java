@@ -104,7 +104,8 @@ final class ZooKeeperTls {
                 }
             }
         } catch (SSLContextException e) {
-            throw new ConfigurationException(address + " cannot be used: " + Causes.root(e).getMessage(), e);
+            throw new ConfigurationException(
+                    address + " cannot be used: " + Causes.root(e).getMessage(), e);
         }
         if (!refusals.isEmpty()) {
             throw new BackendUnreachableException(

@@ -177,8 +177,7 @@ final class ClientMutex implements Mutex, AsyncAttempt {
      */
     private static void undelivered(CompletableFuture<Hold> promise, @Nullable Throwable failure) {
         if (failure != null) {
-            promise.completeExceptionally(
-                    Causes.unwrap(failure));
+            promise.completeExceptionally(Causes.unwrap(failure));
         }
     }
 

@@ -145,7 +145,8 @@ final class OwnProducer implements ProducerSource {
 
     /** Kafka quotes the word at which it cannot parse a login, and that is often a part of the password. */
     private static RuntimeException withoutPassword(KafkaException failure) {
-        if (Causes.chain(failure).anyMatch(cause -> String.valueOf(cause.getMessage()).endsWith("' in JAAS config"))) {
+        if (Causes.chain(failure)
+                .anyMatch(cause -> String.valueOf(cause.getMessage()).endsWith("' in JAAS config"))) {
             return new ConfigurationException("sasl.jaas.config is malformed. Put its values into double quotes");
         }
         return failure;

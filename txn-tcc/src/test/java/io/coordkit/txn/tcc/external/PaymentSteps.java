@@ -14,13 +14,15 @@ import org.jspecify.annotations.Nullable;
 
 /** The three calls to the payment service of the test kit. */
 public record PaymentSteps(PaymentService service) implements OutsideSteps<String, String> {
-    public static final ParticipantType<String, String> TYPE = ParticipantType.of("payments", Codec.text(), Codec.text());
+    public static final ParticipantType<String, String> TYPE =
+            ParticipantType.of("payments", Codec.text(), Codec.text());
 
     public static OutsideGuarantee guarantee(boolean remembersCancels, Duration memory) {
         return remembersCancels ? OutsideGuarantee.remembersCancels(memory) : OutsideGuarantee.repeatsAnswers(memory);
     }
 
-    public static GuardedParticipantBuilder<String> participant(DataSource database, PaymentService service, Duration memory) {
+    public static GuardedParticipantBuilder<String> participant(
+            DataSource database, PaymentService service, Duration memory) {
         return GuardedParticipant.outside(
                 database, TYPE, new PaymentSteps(service), guarantee(service.remembersCancels(), memory));
     }

@@ -32,8 +32,7 @@ final class RedissonFailure {
 
     /** Converts a failure to the exception with which calls of a connection fail. */
     static BackendUnreachableException converted(Throwable failure) {
-        Throwable cause =
-                Causes.unwrap(failure);
+        Throwable cause = Causes.unwrap(failure);
         return new BackendUnreachableException(reason(failure), cause);
     }
 }

@@ -110,8 +110,7 @@ public final class OwnPool extends HikariDataSource implements OwnSource {
         if (opened.killsAtAbort() && getHikariPoolMXBean().getActiveConnections() > 0) {
             threads.start(getPoolName() + "-close", () -> {
                 for (int second = 0;
-                        second < MAX_USE.toSeconds()
-                                && getHikariPoolMXBean().getActiveConnections() > 0;
+                        second < MAX_USE.toSeconds() && getHikariPoolMXBean().getActiveConnections() > 0;
                         second++) {
                     LockSupport.parkNanos(Duration.ofSeconds(1).toNanos());
                 }

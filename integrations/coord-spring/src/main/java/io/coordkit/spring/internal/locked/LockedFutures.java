@@ -97,8 +97,7 @@ record LockedFutures(LockRequests requests, ThreadHolds holds, ObjectProvider<Ta
         // A future that has already ended was covered by the check at the end of the method.
         boolean checked = own == null || (own instanceof Future<?> future && isDone(future));
         var unused = endOf(own).whenComplete((value, thrown) -> {
-            Throwable cause =
-                    thrown == null ? null : Causes.unwrap(thrown);
+            Throwable cause = thrown == null ? null : Causes.unwrap(thrown);
             Throwable failure = checked ? cause : work.lossOr(cause);
             var unusedRelease = work.release().thenRun(() -> {
                 if (failure == null) {

@@ -52,8 +52,7 @@ final class MessagePages {
     static List<OutboxAdmin.Waiting> behind(OutboxAdmin admin, Entry message) {
         return message instanceof Skipped || message.key().isEmpty()
                 ? List.of()
-                : admin.messages(
-                        message.destination(), message.key().get(), message.position(), SectionQuery.MAX_ROWS);
+                : admin.messages(message.destination(), message.key().get(), message.position(), SectionQuery.MAX_ROWS);
     }
 
     SectionPage next() {

@@ -64,7 +64,12 @@ public final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source,
         State apply(Statements sql, StoredBranch branch) throws SQLException;
     }
 
-    public SqlBranchAdmin(RowTransactions rows, TccGuardColumns layout, Class<?> scripts, String participant, SettledResults results) {
+    public SqlBranchAdmin(
+            RowTransactions rows,
+            TccGuardColumns layout,
+            Class<?> scripts,
+            String participant,
+            SettledResults results) {
         this(rows, layout, scripts, Optional.of(participant), Optional.of(results));
     }
 

@@ -174,7 +174,8 @@ public final class ExternalCallGuard {
      * @param before the row as it was before the external call
      * @return empty if the row has been deleted
      */
-    public Optional<ExternalCallRow> afterEnd(Statements sql, BranchCall call, ExternalCallRow before) throws SQLException {
+    public Optional<ExternalCallRow> afterEnd(Statements sql, BranchCall call, ExternalCallRow before)
+            throws SQLException {
         ExternalCallRow row = table.find(sql, call).orElse(null);
         if (row == null) {
             return Optional.empty();

@@ -45,8 +45,7 @@ public record BranchKey(String gid, String branch) {
      * hash.
      */
     public String idempotencyKey(String scope, Operation of, int generation) {
-        String names = String.join(" ", scope, gid, branch, of.name())
-                + (generation == 0 ? "" : " " + generation);
+        String names = String.join(" ", scope, gid, branch, of.name()) + (generation == 0 ? "" : " " + generation);
         String hash = Payload.of(names.getBytes(StandardCharsets.US_ASCII)).sha256();
         long high = HexFormat.fromHexDigitsToLong(hash, 0, 16);
         long low = HexFormat.fromHexDigitsToLong(hash, 16, 32);

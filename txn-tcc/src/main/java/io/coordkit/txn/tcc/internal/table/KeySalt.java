@@ -40,7 +40,8 @@ public final class KeySalt {
      *
      * @param scripts a class in the package that has the tables' scripts
      */
-    public static KeySalt open(Statements sql, TableCatalog tables, TableState branches, Class<?> scripts) throws SQLException {
+    public static KeySalt open(Statements sql, TableCatalog tables, TableState branches, Class<?> scripts)
+            throws SQLException {
         if (!branches.hasOriginMark()) {
             return none();
         }
