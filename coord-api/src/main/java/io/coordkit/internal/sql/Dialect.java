@@ -141,6 +141,9 @@ public interface Dialect {
     /** The {@link #identity} as an SQL expression. Empty if the database has no {@link #updateAndCommit}. */
     Optional<String> identityExpression();
 
+    /** The query whether any session holds the lock that its argument names. Empty if there are no named locks. */
+    Optional<String> namedLockQuery();
+
     /** Whether the database rejects writes, as a replica does. */
     boolean isReadOnly(Statements sql) throws SQLException;
 

@@ -588,6 +588,11 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
+    public Optional<String> namedLockQuery() {
+        return Optional.of("SELECT IS_USED_LOCK(?) IS NOT NULL");
+    }
+
+    @Override
     public String quote(String name) {
         return '`' + name.replace("`", "``") + '`';
     }

@@ -153,6 +153,11 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
+    public Optional<String> namedLockQuery() {
+        return Optional.empty();
+    }
+
+    @Override
     public boolean acceptsWrites(Statements sql, QualifiedTable table) throws SQLException {
         return TableCatalog.mayLock(sql, table);
     }

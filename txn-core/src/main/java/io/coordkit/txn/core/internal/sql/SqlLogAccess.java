@@ -8,7 +8,6 @@ import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.SqlSession;
-import io.coordkit.sql.DatabaseKind;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.core.internal.LogLocation;
@@ -83,7 +82,8 @@ public record SqlLogAccess(
     /** Asks where the log is now. Empty, without a round trip, if no branch could commit with a decision there. */
     public Optional<LogLocation> location(boolean alsoOnMySql) {
         Dialect dialect = table.dialect();
-        if (dialect.identityExpression().isEmpty() && !(alsoOnMySql && dialect.kind() == DatabaseKind.MYSQL)) {
+        if (dialect.identityExpression().isEmpty()
+                && !(alsoOnMySql && dialect.namedLockQuery().isPresent())) {
             return Optional.empty();
         }
         return Optional.of(
@@ -92,10 +92,10 @@ public record SqlLogAccess(
 
     /** Whether a session on the log's server holds this named lock. False unless that server is MySQL or MariaDB. */
     public boolean seesNamedLock(String name) {
-        return table.dialect().kind() == DatabaseKind.MYSQL
+        Optional<String> query = table.dialect().namedLockQuery();
+        return query.isPresent()
                 && database.askIdempotent(
-                        "question for its server",
-                        sql -> sql.one(row -> row.getBoolean(1), "SELECT IS_USED_LOCK(?) IS NOT NULL", name));
+                        "question for its server", sql -> sql.one(row -> row.getBoolean(1), query.get(), name));
     }
 
     /** An entry of a scan, and whether its branches were small enough to come with it. */
