@@ -309,8 +309,8 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
         /**
          * Sets whether {@link #lastResource} also applies to a log in MySQL 8.0.30 or later, which it does not by default.
          * The URL of each MySQL {@code XADataSource} needs {@code allowMultiQueries=true}, so that each vote takes one
-         * round trip. A database that lacks that option, or is on MariaDB or an older server, causes a warning, and its
-         * branches are prepared as usual. So is a transaction that has more time left than the {@link #lease}.
+         * round trip. The branch in the log's database is prepared as usual, with a warning, if it lacks that option, if
+         * its server is MariaDB or older, or if its transaction has more time left than the {@link #lease}.
          */
         public Builder lastResourceOnMySql(boolean isUsed) {
             lastResourceOnMySql = isUsed;

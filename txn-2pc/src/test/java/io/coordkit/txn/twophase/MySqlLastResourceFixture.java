@@ -64,13 +64,8 @@ abstract class MySqlLastResourceFixture {
         return closeLater(builder.open());
     }
 
-    /** Writes to the log's database first, because the first branch on the log's server decides. */
     static TwoPhaseBody<String> both(String item, String... statements) {
-        return tx -> {
-            TestShop.write(tx, TestShop.insert(item));
-            TwoPhaseFixture.insert(tx, "other", item);
-            return TestShop.write(tx, statements);
-        };
+        return LastResourceFixture.both(item, statements);
     }
 
     /** Waits for the locks of both branches, and asserts that the item is in both databases or in neither. */

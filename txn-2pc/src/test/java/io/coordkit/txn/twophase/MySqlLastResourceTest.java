@@ -76,8 +76,8 @@ class MySqlLastResourceTest extends MySqlLastResourceFixture {
     }
 
     @Test
-    void aBranchInAnotherDatabaseOfTheServer_decidesToo() throws Exception {
-        assertCommitted(run(open(builder(shop.url())), "a", both("a")), true);
+    void aBranchInAnotherDatabaseOfTheServer_neverDecides() throws Exception {
+        assertCommitted(run(open(builder(shop.url())), "a", both("a")), false);
     }
 
     @Test
@@ -132,7 +132,7 @@ class MySqlLastResourceTest extends MySqlLastResourceFixture {
     }
 
     @Test
-    void afterACommitAndAnAbort_theConnectionHasItsIdleTimeoutAgain() throws Exception {
+    void afterACommitAnAbortAndARetry_theConnectionHasItsIdleTimeoutAgain() throws Exception {
         TwoPhase coordinator = open(builder()
                 .participant(
                         "unwilling",
@@ -147,6 +147,7 @@ class MySqlLastResourceTest extends MySqlLastResourceFixture {
         assertCommitted(run(coordinator, "b", both("b", note)), true);
         assertThat(run(coordinator, "c", tx -> both("c").run(tx) + tx.enlist("unwilling", new byte[0])))
                 .isInstanceOf(Outcome.Aborted.class);
+        assertCommitted(run(coordinator, "b", both("again")), true);
         assertCommitted(run(coordinator, "d", both("d", note)), true);
 
         assertWritten("c", false);
@@ -195,6 +196,40 @@ class MySqlLastResourceTest extends MySqlLastResourceFixture {
                     () -> prepared().isEmpty());
             assertWritten("a", false);
         }
+    }
+
+    @Test
+    void aCoordinatorThatFreezesInARetry_blocksRowsOnlyForItsTimeout() throws Exception {
+        TcpProxy network = TcpProxy.to(server.port());
+        CompletableFuture<Long> frozen = new CompletableFuture<>();
+        TwoPhase coordinator = open(builder(through(network, shop)).participant("remote", call -> {
+            if (call.operation() == Operation.TRY) {
+                network.delayReplies(
+                        Duration.ofSeconds(1)); // the insert fails, and the network is cut before its answer
+                frozen.complete(System.nanoTime());
+            }
+            return completedStage(new BranchReply.Done());
+        }));
+        closeLater(network);
+        assertCommitted(run(coordinator, "a", both("a")), true);
+        shop.execute(
+                "CREATE TABLE attempt (gid TEXT) ENGINE=MyISAM", // a failed insert leaves its row here
+                "CREATE TRIGGER attempt BEFORE INSERT ON coordkit_txn_log FOR EACH ROW INSERT INTO attempt VALUES (NEW.gid)");
+
+        Future<Outcome<String>> unused = LastResourceFixture.inBackground(() -> coordinator
+                .begin("a")
+                .timeout(LEASE)
+                .run(tx -> both("again").run(tx) + tx.enlist("remote", new byte[0])));
+        long since = frozen.get();
+        Patiently.await(
+                "the insert has run",
+                TestShop.MAX_WAIT,
+                () -> !shop.query("SELECT gid FROM attempt").isEmpty());
+        network.cut();
+
+        assertThat(shop.query("SELECT id FROM item WHERE id = 'again' FOR UPDATE"))
+                .isEmpty();
+        assertThat(Duration.ofNanos(System.nanoTime() - since)).isLessThan(LEASE.multipliedBy(5));
     }
 
     /** The network keeps the connections open, as if the process were stopped. Their idle timeout is a minute. */

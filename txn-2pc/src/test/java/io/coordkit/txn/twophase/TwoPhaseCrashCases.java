@@ -173,8 +173,16 @@ abstract class TwoPhaseCrashCases extends CrashCases {
                 .filter(play -> ((Scenario) play.get()[0]).isFor((Integer) play.get()[1]));
     }
 
-    /** The database of one transaction's log, with its faults. */
-    private record LogDatabase(DataSource source, Runnable blow, Runnable end) {
+    /**
+     * The database of one transaction's log, with its faults.
+     *
+     * @param firstUrl for the first branch
+     */
+    private record LogDatabase(DataSource source, String firstUrl, Runnable blow, Runnable end) {
+        LogDatabase(DataSource source, Runnable blow, Runnable end) {
+            this(source, databases().url(0), blow, end);
+        }
+
         /** In memory, until the pool's last connection is closed. */
         static LogDatabase embedded() {
             JdbcConnectionPool pool =
@@ -187,9 +195,13 @@ abstract class TwoPhaseCrashCases extends CrashCases {
             String schema = "log" + RUNS.incrementAndGet();
             String url = databases().url(0);
             Jdbi.create(url).useHandle(handle -> handle.execute("CREATE SCHEMA " + schema));
-            String own =
-                    lastResourceOnMySql ? url.replace("/db0?", "/" + schema + "?") : url + "&currentSchema=" + schema;
-            return new LogDatabase(new UrlDataSource(own), () -> {}, () -> {});
+            if (!lastResourceOnMySql) {
+                return new LogDatabase(new UrlDataSource(url + "&currentSchema=" + schema), () -> {}, () -> {});
+            }
+            // On MySQL, only a branch in the log's own schema decides.
+            String own = url.replace("/db0?", "/" + schema + "?");
+            Jdbi.create(own).useHandle(handle -> handle.execute("CREATE VIEW item AS SELECT id FROM db0.item"));
+            return new LogDatabase(new UrlDataSource(own), own, () -> {}, () -> {});
         }
 
         static LogDatabase on(SqlServer server) {
@@ -245,6 +257,11 @@ abstract class TwoPhaseCrashCases extends CrashCases {
                     .open();
         }
 
+        private XADataSource source(int number) {
+            String url = number == 0 ? logDatabase.firstUrl() : databases().url(number);
+            return XaSources.of(lastResourceOnMySql ? url + "&allowMultiQueries=true" : url);
+        }
+
         /** How many branches are in the coordinator's own databases. */
         private int own() {
             return participant == null ? branches : branches - 1;
@@ -272,9 +289,7 @@ abstract class TwoPhaseCrashCases extends CrashCases {
             }
             for (int i = 0; i < own(); i++) {
                 SqlServer server = databases().server(i);
-                XADataSource source =
-                        XaSources.of(databases().url(i) + (lastResourceOnMySql ? "&allowMultiQueries=true" : ""));
-                builder.database(CrashDatabases.database(i, by.around(source, () -> blow.accept(server))));
+                builder.database(CrashDatabases.database(i, by.around(source(i), () -> blow.accept(server))));
             }
             return builder.open();
         }
@@ -357,7 +372,7 @@ abstract class TwoPhaseCrashCases extends CrashCases {
             for (int i = 0; i < branches; i++) {
                 int number = i + 1;
                 OpenDatabase database =
-                        OpenDatabase.open(CrashDatabases.database(i, databases().source(i)), StoredLogId.of(log, dead));
+                        OpenDatabase.open(CrashDatabases.database(i, source(i)), StoredLogId.of(log, dead));
                 XaBranch branch = database.begin(
                         connection ->
                                 BranchXid.of(gid, Integer.toString(number), deadline, connection, number, gid, dead),

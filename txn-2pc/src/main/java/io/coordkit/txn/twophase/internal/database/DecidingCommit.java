@@ -36,4 +36,7 @@ interface DecidingCommit {
 
     /** Call this before the rollback of a branch that was {@linkplain #hold held}. */
     default void withdraw(BranchXid xid) {}
+
+    /** Undoes what {@link #hold} has changed in the session. Call this after each branch has ended. */
+    default void reset() throws SQLException {}
 }

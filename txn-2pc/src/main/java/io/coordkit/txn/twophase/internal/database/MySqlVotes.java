@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase.internal.database;
 
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.sql.DriverTypes;
 import io.coordkit.internal.sql.RowUpdate;
 import io.coordkit.internal.sql.SqlFailureKind;
@@ -27,6 +28,9 @@ import org.slf4j.LoggerFactory;
  * <p><b>The same server.</b> Cloned servers can share every name and ID. So a connection decides only if the log's own
  * connection has seen its named lock. That proof holds until the log moves.
  *
+ * <p><b>The log's own database.</b> A dump locks all tables of one database. If a branch there were prepared, it would
+ * block that dump, and the dump would block the log. So a branch in another database of the server never decides.
+ *
  * <p><b>A frozen coordinator.</b> Recovery can roll back a prepared branch when its coordinator's lease has ended, but
  * not an open one. So while the others vote, the session's {@code wait_timeout} is the rest of the transaction's timeout,
  * and a transaction with more time left than the lease is prepared as usual.
@@ -45,27 +49,40 @@ final class MySqlVotes implements DecidingCommit {
     private final ReadOnlyFlags flags;
     private final String ownLock;
     private final Duration idleTimeout;
-    private final Consumer<String> obstacles;
+    private final Consumer<String> warning;
+    private final String schema;
+    private final Optional<String> obstacle;
     private volatile @Nullable Proof proof;
     private volatile boolean mayInsert = true;
+
+    /** Whether the session has the short {@code wait_timeout}. */
+    private volatile boolean isHeld;
 
     private record Proof(LogLocation location, boolean isSameServer) {}
 
     /**
+     * Examines a new connection.
+     *
      * @param ownLock a named lock with a random name, which this session holds
-     * @param obstacles gets each reason why the branches must be prepared after all, with its remedy
+     * @param warning gets each reason why a branch in the log's database is prepared after all, with its remedy
      */
-    MySqlVotes(
-            XaSession session, ReadOnlyFlags flags, String ownLock, Duration idleTimeout, Consumer<String> obstacles) {
+    MySqlVotes(XaSession session, ReadOnlyFlags flags, String ownLock, Duration idleTimeout, Consumer<String> warning)
+            throws SQLException {
         this.session = session;
         this.flags = flags;
         this.ownLock = ownLock;
         this.idleTimeout = idleTimeout;
-        this.obstacles = obstacles;
+        this.warning = warning;
+        this.schema = session.one(row -> String.valueOf(row.getString(1)), "SELECT CAST(SCHEMA() AS CHAR(64))");
+        this.obstacle = obstacle(session);
     }
 
-    /** Says why a new connection cannot send such votes, with the remedy. Empty if it can. */
-    static Optional<String> obstacle(XaSession session) throws SQLException {
+    /** False if the server or the driver is unsuitable. The branches then vote through the driver. */
+    boolean isUsable() {
+        return obstacle.isEmpty();
+    }
+
+    private static Optional<String> obstacle(XaSession session) throws SQLException {
         String version = session.one(row -> row.getString(1), "SELECT VERSION()");
         if (!XaSuitability.isMySqlWithCrashSafeXa(version)) {
             return Optional.of("its server has version " + version + ". Use MySQL 8.0.30 or later");
@@ -99,10 +116,19 @@ final class MySqlVotes implements DecidingCommit {
 
     @Override
     public boolean isPossible(LocatedLog located, Duration timeLeftAtBegin, Duration timeLeft) {
-        return mayInsert
-                && timeLeft.compareTo(located.lease()) <= 0
-                && timeLeft.compareTo(idleTimeout) < 0
-                && isOnServerOf(located, timeLeft);
+        if (!mayInsert || !schema.equalsIgnoreCase(located.location().schema())) {
+            return false;
+        }
+        Optional<String> reason = obstacle.or(() -> tooLong(timeLeft, located.lease()));
+        reason.ifPresent(warning);
+        return reason.isEmpty() && timeLeft.compareTo(idleTimeout) < 0 && isOnServerOf(located, timeLeft);
+    }
+
+    private static Optional<String> tooLong(Duration timeLeft, Duration lease) {
+        return timeLeft.compareTo(lease) <= 0
+                ? Optional.empty()
+                : Optional.of("their transaction has more time left than the coordinator's lease of "
+                        + LogText.duration(lease) + ". Shorten its timeout, or raise coordkit.two-phase.lease");
     }
 
     private boolean isOnServerOf(LocatedLog located, Duration timeLeft) {
@@ -122,6 +148,7 @@ final class MySqlVotes implements DecidingCommit {
     @Override
     public void hold(Duration timeLeft) throws XAException, SQLException {
         Duration wholeSeconds = Duration.ofSeconds(timeLeft.toSeconds() + 1);
+        isHeld = true;
         session.within(timeLeft, () -> session.execute(closeIfIdle(wholeSeconds)));
     }
 
@@ -132,11 +159,14 @@ final class MySqlVotes implements DecidingCommit {
     @Override
     public Result run(BranchXid xid, RowUpdate insert, Duration timeLeft) throws XAException {
         String id = literal(xid);
-        String statements = closeIfIdle(idleTimeout) + "; " + insert.statement() + "; XA END " + id + "; XA COMMIT "
-                + id + " ONE PHASE; SELECT 1";
+        // For a text that begins with INSERT, Connector/J would first ask whether the session is read-only.
+        String statements = "DO 0; " + insert.statement() + "; XA END " + id + "; XA COMMIT " + id + " ONE PHASE; "
+                + closeIfIdle(idleTimeout) + "; SELECT 1";
         try {
-            return session.limitedTo(
-                    timeLeft, () -> session.afterStatements(row -> Result.COMMITTED, statements, insert.arguments()));
+            var unused = session.limitedTo(
+                    timeLeft, () -> session.afterStatements(row -> true, statements, insert.arguments()));
+            isHeld = false;
+            return Result.COMMITTED;
         } catch (SQLException e) {
             return afterFailure(e);
         }
@@ -153,7 +183,7 @@ final class MySqlVotes implements DecidingCommit {
         }
         if (kind == SqlFailureKind.NO_RIGHT) {
             mayInsert = false;
-            obstacles.accept(
+            warning.accept(
                     "its account may not write to the log. To change that, grant it INSERT on " + LogLocation.TABLE);
         }
         if (kind.isForbidden()
@@ -169,9 +199,17 @@ final class MySqlVotes implements DecidingCommit {
     @Override
     public void withdraw(BranchXid xid) {
         try {
-            session.execute(closeIfIdle(idleTimeout) + "; XA END " + literal(xid));
+            session.execute("XA END " + literal(xid));
         } catch (SQLException e) {
             log.debug("{} could not be ended. Its rollback shows whether that matters", xid, e);
+        }
+    }
+
+    @Override
+    public void reset() throws SQLException {
+        if (isHeld) {
+            session.execute(closeIfIdle(idleTimeout));
+            isHeld = false;
         }
     }
 

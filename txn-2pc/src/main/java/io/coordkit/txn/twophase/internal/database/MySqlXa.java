@@ -95,42 +95,35 @@ final class MySqlXa implements XaDialect {
     @Override
     public PooledXa open(XaSession session, CoordinatorOptions options) throws SQLException {
         String token = UUID.randomUUID().toString();
-        String expression = ReadOnlyFlags.expression(isMariaDb);
+        String flags = ReadOnlyFlags.expression(isMariaDb);
         session.execute(MySqlVotes.closeIfIdle(idleTimeout));
-        boolean sendsVotes = options.lastResourceOnMySql() && canSendVotes(session);
-        return session.one(
-                row -> {
-                    ReadOnlyFlags flags = new ReadOnlyFlags(expression, row.getString(3));
-                    return new PooledXa(
-                            this,
-                            session,
-                            session.xa(),
-                            SqlSavepoints.around(session.connection(), "`"),
-                            row.getLong(1),
-                            token,
-                            "SET ROLE " + quoted(row.getString(2)),
-                            null,
-                            false,
-                            sendsVotes
-                                    ? new MySqlVotes(session, flags, LOCK_PREFIX + token, idleTimeout, this::warnOnce)
-                                    : null,
-                            flags);
-                },
-                "SELECT CONNECTION_ID(), CURRENT_ROLE(), " + expression + ", GET_LOCK(CONCAT('" + LOCK_PREFIX
+        Opened opened = session.one(
+                row -> new Opened(row.getLong(1), quoted(row.getString(2)), new ReadOnlyFlags(flags, row.getString(3))),
+                "SELECT CONNECTION_ID(), CURRENT_ROLE(), " + flags + ", GET_LOCK(CONCAT('" + LOCK_PREFIX
                         + "', CONNECTION_ID()), 0), GET_LOCK(?, 0)",
                 LOCK_PREFIX + token);
+        return new PooledXa(
+                this,
+                session,
+                session.xa(),
+                SqlSavepoints.around(session.connection(), "`"),
+                opened.number(),
+                token,
+                "SET ROLE " + opened.role(),
+                null,
+                false,
+                options.lastResourceOnMySql()
+                        ? new MySqlVotes(session, opened.flags(), LOCK_PREFIX + token, idleTimeout, this::warnOnce)
+                        : null,
+                opened.flags());
     }
 
-    private boolean canSendVotes(XaSession session) throws SQLException {
-        Optional<String> obstacle = MySqlVotes.obstacle(session);
-        obstacle.ifPresent(this::warnOnce);
-        return obstacle.isEmpty();
-    }
+    private record Opened(long number, String role, ReadOnlyFlags flags) {}
 
     private void warnOnce(String obstacle) {
         if (!hasWarned.getAndSet(true)) {
             log.warn(
-                    "Despite last-resource-on-mysql, the branches in database '{}' are prepared as usual, because {}",
+                    "Despite last-resource-on-mysql, branches in database '{}' are prepared as usual, because {}",
                     name,
                     obstacle);
         }

@@ -48,7 +48,7 @@ record PooledXa(
     /** Null unless this connection to MySQL sends each vote in one round trip. */
     @Nullable
     MySqlVotes mySqlVotes() {
-        return decidingCommit instanceof MySqlVotes votes ? votes : null;
+        return decidingCommit instanceof MySqlVotes votes && votes.isUsable() ? votes : null;
     }
 
     @Override

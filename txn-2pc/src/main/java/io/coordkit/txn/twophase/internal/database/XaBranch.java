@@ -124,6 +124,9 @@ public final class XaBranch {
     boolean resetForReuse() {
         try {
             server.reset(connection.session(), readOnly);
+            if (connection.decidingCommit() != null) {
+                decidingCommit().reset();
+            }
             return !watch.hasChanged();
         } catch (SQLException | RuntimeException e) { // some drivers report a lost connection by a runtime exception
             return false;
