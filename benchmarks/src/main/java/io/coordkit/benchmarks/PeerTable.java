@@ -34,7 +34,7 @@ final class PeerTable {
         Results run() throws Exception;
     }
 
-    /** @param name chooses the row, as in {@code ReadmeTable.Redis} */
+    /** @param name chooses the row, as in {@code ReadmeTable.Seata} */
     record Row(String name, String work, String peer, Measurements measurements) {}
 
     private PeerTable() {}

@@ -6,6 +6,9 @@ import io.coordkit.CoordkitSetup;
 import io.coordkit.benchmarks.Rounds.Workers;
 import io.coordkit.testkit.server.SqlServer;
 import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicLong;
@@ -18,41 +21,80 @@ import javax.sql.XADataSource;
  */
 final class TwoPhaseTable {
     private static final int THREADS = 16;
+    private static final String MULTI_QUERIES = "&allowMultiQueries=true";
 
     private TwoPhaseTable() {}
 
     static Comparison besideNarayana(Database database, Network network, Duration warmUp) throws Exception {
-        return besideNarayana(database, false, network, warmUp);
+        try (Banks banks = new Banks(database, network, "")) {
+            return banks.besideNarayana(banks.coordkit("bank", false), warmUp);
+        }
     }
 
     /** Both sides get the driver's option that this needs. */
-    static Comparison withLastResourceOnMySql(Network network, Duration warmUp) throws Exception {
-        return besideNarayana(Database.MYSQL, true, network, warmUp);
+    static Comparison lastResourceBesideNarayana(Network network, Duration warmUp) throws Exception {
+        try (Banks banks = new Banks(Database.MYSQL, network, MULTI_QUERIES)) {
+            return banks.besideNarayana(banks.coordkit("bank", true), warmUp);
+        }
     }
 
-    private static Comparison besideNarayana(
-            Database database, boolean lastResourceOnMySql, Network network, Duration warmUp) throws Exception {
-        try (SqlServer one = database.start();
-                SqlServer two = database.start();
-                HikariDataSource pool = new HikariDataSource()) {
-            List<String> urls = List.of(network.createDatabase(one, "bank"), network.createDatabase(two, "bank"));
-            Map<String, XADataSource> sources = TwoPhaseTransfer.createAccounts(urls.stream()
-                    .map(url -> lastResourceOnMySql ? url + "&allowMultiQueries=true" : url)
-                    .toList());
+    static Comparison lastResourceBesideDefault(Network network, Duration warmUp) throws Exception {
+        try (Banks banks = new Banks(Database.MYSQL, network, MULTI_QUERIES)) {
+            Comparison result =
+                    Comparison.ofRates(THREADS, banks.coordkit("with", true), banks.coordkit("without", false), warmUp);
+            TwoPhaseTransfer.checkBalances(banks.urls, banks.transfers.get());
+            return result;
+        }
+    }
+
+    /** Two servers with accounts, and the instances of Coordkit that use them. */
+    private static final class Banks implements AutoCloseable {
+        private final Deque<Runnable> closing = new ArrayDeque<>();
+        private final AtomicLong transfers = new AtomicLong();
+        private final List<String> urls = new ArrayList<>();
+        private final Map<String, XADataSource> sources;
+
+        /** @param options are appended to the URLs of the branches */
+        Banks(Database database, Network network, String options) throws Exception {
+            try {
+                for (int i = 0; i < 2; i++) {
+                    SqlServer server = database.start();
+                    closing.push(server::close);
+                    urls.add(network.createDatabase(server, "bank"));
+                }
+                sources = TwoPhaseTransfer.createAccounts(
+                        urls.stream().map(url -> url + options).toList());
+            } catch (Exception e) {
+                close();
+                throw e;
+            }
+        }
+
+        Workers coordkit(String name, boolean lastResourceOnMySql) {
+            HikariDataSource pool = new HikariDataSource();
+            closing.push(pool::close);
             pool.setJdbcUrl(urls.get(0));
             CoordkitSetup setup = Coordkit.on(pool)
-                    .name("bank")
+                    .name(name)
                     .set("coordkit.two-phase.last-resource-on-mysql", String.valueOf(lastResourceOnMySql));
             sources.forEach(setup::xaDatabase);
-            try (Coordkit kit = setup.open();
-                    NarayanaTransfer narayana = new NarayanaTransfer(sources.values(), THREADS)) {
-                AtomicLong transfers = new AtomicLong();
-                Workers coordkit = thread -> () -> TwoPhaseTransfer.transfer(
-                        kit.twoPhase(), "order-" + transfers.incrementAndGet(), sources.keySet());
+            Coordkit kit = setup.open();
+            closing.push(kit::close);
+            return thread -> () ->
+                    TwoPhaseTransfer.transfer(kit.twoPhase(), "order-" + transfers.incrementAndGet(), sources.keySet());
+        }
+
+        Comparison besideNarayana(Workers coordkit, Duration warmUp) throws Exception {
+            try (NarayanaTransfer narayana = new NarayanaTransfer(sources.values(), THREADS)) {
                 Comparison result = Comparison.ofRates(THREADS, coordkit, narayana.workers(), warmUp);
                 TwoPhaseTransfer.checkBalances(urls, transfers.get() + narayana.transfers());
                 return result;
             }
+        }
+
+        @Override
+        public void close() {
+            closing.forEach(Runnable::run);
         }
     }
 }
