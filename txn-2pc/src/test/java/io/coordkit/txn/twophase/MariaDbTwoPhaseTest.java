@@ -105,7 +105,7 @@ class MariaDbTwoPhaseTest extends TwoPhaseContract {
     @Test
     void aUrlWithoutADatabase_isRefused() {
         String url = SERVERS.get(0).createDatabase("unnamed");
-        refused(url.replace("/unnamed", "/"), "'shop'", "no schema", "in the URL");
+        refused(url.replace("/unnamed", "/"), "'shop'", "no schema", "Add the database to the URL");
     }
 
     @Test
