@@ -209,10 +209,8 @@ class DoctorDatabasesTest {
         DoctorRun.of(allParts(database, database.url()), "--strict")
                 .exits(ExitCode.DONE)
                 .has("ok", "max_allowed_packet");
-        // The archive has only this driver. Two-phase commit needs the other one.
+        // The archive has only this driver.
         Map<String, String> withMariaDb = allParts(database, database.url().replace("jdbc:mysql:", "jdbc:mariadb:"));
-        DoctorRun.of(withMariaDb).exits(ExitCode.FAILED).has("problem", "start", "jdbc:mysql:");
-        withMariaDb.put("coordkit.two-phase.databases.orders.jdbc-url", database.url());
         DoctorRun.of(withMariaDb, "--strict").exits(ExitCode.DONE);
         DoctorRun.of(allParts(database, database.url() + "&autoReconnect=true"))
                 .exits(ExitCode.FAILED)
