@@ -27,21 +27,20 @@ final class TwoPhaseTable {
 
     static Comparison besideNarayana(Database database, Network network, Duration warmUp) throws Exception {
         try (Banks banks = new Banks(database, network, "")) {
-            return banks.besideNarayana(banks.coordkit("bank", false), warmUp);
+            return banks.besideNarayana(banks.coordkit(false), warmUp);
         }
     }
 
     /** Both sides get the driver's option that this needs. */
     static Comparison lastResourceBesideNarayana(Network network, Duration warmUp) throws Exception {
         try (Banks banks = new Banks(Database.MYSQL, network, MULTI_QUERIES)) {
-            return banks.besideNarayana(banks.coordkit("bank", true), warmUp);
+            return banks.besideNarayana(banks.coordkit(true), warmUp);
         }
     }
 
     static Comparison lastResourceBesideDefault(Network network, Duration warmUp) throws Exception {
         try (Banks banks = new Banks(Database.MYSQL, network, MULTI_QUERIES)) {
-            Comparison result =
-                    Comparison.ofRates(THREADS, banks.coordkit("with", true), banks.coordkit("without", false), warmUp);
+            Comparison result = Comparison.ofRates(THREADS, banks.coordkit(true), banks.coordkit(false), warmUp);
             TwoPhaseTransfer.checkBalances(banks.urls, banks.transfers.get());
             return result;
         }
@@ -70,12 +69,12 @@ final class TwoPhaseTable {
             }
         }
 
-        Workers coordkit(String name, boolean lastResourceOnMySql) {
+        Workers coordkit(boolean lastResourceOnMySql) {
             HikariDataSource pool = new HikariDataSource();
             closing.push(pool::close);
             pool.setJdbcUrl(urls.get(0));
             CoordkitSetup setup = Coordkit.on(pool)
-                    .name(name)
+                    .name("bank")
                     .set("coordkit.two-phase.last-resource-on-mysql", String.valueOf(lastResourceOnMySql));
             sources.forEach(setup::xaDatabase);
             Coordkit kit = setup.open();
