@@ -15,6 +15,8 @@ import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TwoPhase.TwoPhaseBody;
 import io.coordkit.txn.core.SqlTxnLog;
+import java.sql.Connection;
+import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -52,6 +54,32 @@ class LastResourceChoiceTest extends LastResourceFixture {
     @ValueSource(strings = {"&options=-c%20synchronous_commit=local", "&autosave=always", "&preferQueryMode=simple"})
     void unfitConnection_prepares(String parameters) throws Exception {
         assertCommitted(run(open(builder(parameters)), "a", both("a")), false);
+    }
+
+    @Test
+    void lockedLog_rollsNothingBackBeforeTheAbortIsStored() throws Exception {
+        String url = shop.url() + "&options=-c%20lock_timeout=50";
+        TwoPhase coordinator = open(builder(XaDatabase.of("shop", XaSources.of(url)))
+                .log(SqlTxnLog.using(new UrlDataSource(url)))
+                .logTimeout(Duration.ofMinutes(1)));
+        try (Connection locker = DriverManager.getConnection(shop.url())) {
+            locker.setAutoCommit(false);
+
+            Outcome<String> outcome = coordinator
+                    .begin("a")
+                    .timeout(Duration.ofSeconds(5))
+                    .run(tx -> {
+                        TwoPhaseFixture.execute(locker, "LOCK TABLE coordkit_txn_log IN SHARE MODE");
+                        return both("a").run(tx);
+                    });
+
+            assertThat(outcome).isInstanceOf(Outcome.Unknown.class);
+            for (int look = 0; look < 10; look++) {
+                awaitWaitFor("relation"); // an attempt to store the abort
+                assertThat(hasPrepared(other)).isTrue();
+            }
+        }
+        assertWritten("a", false);
     }
 
     @Test

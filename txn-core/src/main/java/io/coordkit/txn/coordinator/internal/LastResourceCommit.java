@@ -70,7 +70,8 @@ final class LastResourceCommit<T> implements DecisionWriter<T> {
         }
         DecisionWriter<T> inLog = DecisionWriter.inLog(runtime);
         if (!deciding.mayHaveDecided()) {
-            return inLog.decide(proposal, facts, value, left, failed);
+            // Only a dump of MySQL locks the log and then waits for a prepared branch; see LockedLogRollback.
+            return inLog.decide(proposal, facts, value, left, log.isOnMySql() ? failed : failure -> {});
         }
         if (!proposal.decision().isCommit()) {
             return inLog.decide(proposal, facts, value, left, failure -> {});

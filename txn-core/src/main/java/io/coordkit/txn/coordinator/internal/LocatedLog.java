@@ -36,6 +36,10 @@ public final class LocatedLog {
         return runtime.threads().askLog(() -> tables.seesNamedLock(name), maxWait);
     }
 
+    boolean isOnMySql() {
+        return tables.isOnMySql();
+    }
+
     LogTable table() {
         return tables.table();
     }

@@ -130,7 +130,7 @@ record BranchVote(
             return Result.READ_ONLY;
         }
         ReadOnlyFlags flags = connection.flags();
-        return unlessReadOnly(flags != null && !readOnly && flags.haveTurnedReadOnly(connection.session(), ""));
+        return unlessReadOnly(flags != null && !readOnly && flags.haveTurnedReadOnly(connection.session()));
     }
 
     /** @param haveFlagsTurned see {@link ReadOnlyFlags#haveTurnedReadOnly} */

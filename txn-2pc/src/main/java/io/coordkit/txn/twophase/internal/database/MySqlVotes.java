@@ -108,7 +108,7 @@ final class MySqlVotes implements DecidingCommit {
     boolean prepare(BranchXid xid) throws XAException {
         String id = literal(xid);
         try {
-            return flags.haveTurnedReadOnly(session, "XA END " + id + "; XA PREPARE " + id + "; ");
+            return flags.haveTurnedReadOnlyAfter("XA END " + id + "; XA PREPARE " + id, session);
         } catch (SQLException e) {
             throw asXaFailure(e);
         }

@@ -35,23 +35,28 @@ final class ReadOnlyFlags {
     /** Call this before a branch begins. Takes a round trip only if a flag was set, because it may be clear by now. */
     void refresh(Statements sql) throws SQLException {
         if (isAnySet()) {
-            read(sql, "");
+            seen = read(sql);
         }
     }
 
-    /**
-     * Whether a flag is set, and the flags may have changed since the branch began. Takes one round trip.
-     *
-     * @param first the statements that run before in the same round trip, each with its semicolon
-     */
-    boolean haveTurnedReadOnly(Statements sql, String first) throws SQLException {
-        String before = seen;
-        read(sql, first);
-        return isAnySet() && !seen.equals(before);
+    /** Whether a flag is set, and the flags may have changed since the branch began. Takes one round trip. */
+    boolean haveTurnedReadOnly(Statements sql) throws SQLException {
+        return turnReadOnlyWith(read(sql));
     }
 
-    private void read(Statements sql, String first) throws SQLException {
-        seen = sql.afterStatements(row -> row.getString(1), first + "SELECT " + expression);
+    /** The same, after these statements. They share that round trip. */
+    boolean haveTurnedReadOnlyAfter(String statements, Statements sql) throws SQLException {
+        return turnReadOnlyWith(sql.afterStatements(row -> row.getString(1), statements + "; SELECT " + expression));
+    }
+
+    private String read(Statements sql) throws SQLException {
+        return sql.one(row -> row.getString(1), "SELECT " + expression);
+    }
+
+    private boolean turnReadOnlyWith(String now) {
+        String before = seen;
+        seen = now;
+        return isAnySet() && !now.equals(before);
     }
 
     private boolean isAnySet() {

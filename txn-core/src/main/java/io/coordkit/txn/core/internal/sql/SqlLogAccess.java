@@ -82,12 +82,16 @@ public record SqlLogAccess(
     /** Asks where the log is now. Empty, without a round trip, if no branch could commit with a decision there. */
     public Optional<LogLocation> location(boolean alsoOnMySql) {
         Dialect dialect = table.dialect();
-        if (dialect.identityExpression().isEmpty()
-                && !(alsoOnMySql && dialect.namedLockQuery().isPresent())) {
+        if (dialect.identityExpression().isEmpty() && !(alsoOnMySql && isOnMySql())) {
             return Optional.empty();
         }
         return Optional.of(
                 new LogLocation(database.askIdempotent("question for its database", dialect::identity), log.schema()));
+    }
+
+    /** MariaDB counts too. */
+    public boolean isOnMySql() {
+        return table.dialect().namedLockQuery().isPresent();
     }
 
     /** Whether a session on the log's server holds this named lock. False unless that server is MySQL or MariaDB. */
