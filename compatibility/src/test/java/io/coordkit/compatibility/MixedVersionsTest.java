@@ -26,8 +26,8 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("compatibility")
 class MixedVersionsTest {
     private static final Set<String> KEPT = Set.of("sql-client", "txn-core", "txn-tcc");
-    private static final Set<String> USERS_OF_SQL_CLIENT =
-            Set.of("sql-client", "lock-sql", "txn-core", "txn-tcc", "txn-2pc", "txn-saga", "txn-outbox");
+    private static final Set<String> USERS_OF_SQL_CLIENT = Set.of(
+            "sql-client", "lock-sql", "id-store-sql", "txn-core", "txn-tcc", "txn-2pc", "txn-saga", "txn-outbox");
     private static final String COMMITTED = "Committed[";
 
     @TempDir
@@ -63,8 +63,16 @@ class MixedVersionsTest {
     }
 
     @Test
-    void jarsThatLink_workWithOneWarning() throws Exception {
-        assertThat(run(Released.SIXTH, USERS_OF_SQL_CLIENT))
+    void aJarThatNeedsAMissingMethod_failsTheStartupAndNotATransaction() throws Exception {
+        assertThat(run(Released.SEVENTH, Set.of("txn-outbox")))
+                .contains("ConfigurationException", "txn-outbox.jar needs the method", "which sql-client-")
+                .doesNotContain(COMMITTED, "NoSuchMethodError");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {Released.SIXTH, Released.SEVENTH})
+    void jarsThatLink_workWithOneWarning(String release) throws Exception {
+        assertThat(run(release, USERS_OF_SQL_CLIENT))
                 .containsOnlyOnce("come from different releases")
                 .contains(current(), COMMITTED)
                 .contains(USERS_OF_SQL_CLIENT.stream()

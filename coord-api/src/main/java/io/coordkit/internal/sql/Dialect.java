@@ -380,6 +380,11 @@ public interface Dialect {
     /** The definition of a table whose only column numbers its rows from {@code first}, as it follows the table's name. */
     String numberedRows(String column, long first);
 
+    /** Released jars of {@code id-store-sql} call this method. */
+    default String numberedRows(String column) {
+        return numberedRows(column, 1);
+    }
+
     /** Adds a row to such a table, and returns its number. Empty if the insert shows that the table has a greater one. */
     Optional<Long> insertNumbered(Statements sql, QualifiedTable table, String column) throws SQLException;
 
