@@ -1,5 +1,6 @@
 package io.coordkit.testkit.internal;
 
+import static java.util.concurrent.TimeUnit.MILLISECONDS;
 import static net.bytebuddy.matcher.ElementMatchers.hasSuperType;
 import static net.bytebuddy.matcher.ElementMatchers.is;
 import static net.bytebuddy.matcher.ElementMatchers.nameMatches;
@@ -12,13 +13,14 @@ import java.lang.instrument.Instrumentation;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.locks.LockSupport;
 import net.bytebuddy.agent.builder.AgentBuilder;
 import net.bytebuddy.asm.Advice;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The Java agent of {@code scripts/test-jitter}. It delays the start of each thread by 0 to 100 ms, and each release of
- * a lock on a server by 0 to 500 ms. A test that relies on an order that nobody promises then fails often instead of
+ * The Java agent of {@code scripts/test-jitter}. It delays the start of each thread, and its first request for a permit
+ * of a connection pool, by 0 to 100 ms. It delays each release of a lock on a server by 0 to 500 ms. A test that relies on an order that nobody promises then fails often instead of
  * rarely. A release needs the longer delay, because the client that inspects the store often starts threads first.
  *
  * <p>The agent's argument is the seed. A delay follows from the seed and the number of the thread, so a seed repeats its
@@ -29,6 +31,7 @@ public final class Jitter {
     private static final String RELEASER = "jitter-release";
     private static final int MAX_START_MILLIS = 100;
     private static final int MAX_RELEASE_MILLIS = 500;
+    private static final ThreadLocal<Boolean> HAS_ASKED = ThreadLocal.withInitial(() -> false);
 
     private Jitter() {}
 
@@ -42,6 +45,10 @@ public final class Jitter {
                 .type(is(Thread.class))
                 .transform((type, name, loader, module, domain) ->
                         type.visit(Advice.to(LateStart.class).on(named("run"))))
+                // The threads of a pool take their tasks in order, however late they start.
+                .type(named("io.coordkit.internal.budget.ConnectionBudget"))
+                .transform((type, name, loader, module, domain) ->
+                        type.visit(Advice.to(LateRequest.class).on(named("take"))))
                 // Locks in memory are left out, because they promise to answer at once.
                 .type(nameMatches("io\\.coordkit\\.lock\\.(redis|redlock|etcd|zookeeper|sql)\\..*")
                         .and(hasSuperType(named("io.coordkit.lock.spi.Candidacy"))))
@@ -63,6 +70,14 @@ public final class Jitter {
                 .thenCompose(answer -> answer);
     }
 
+    public static void delayFirstRequest() {
+        if (!HAS_ASKED.get()) {
+            HAS_ASKED.set(true);
+            long seed = Long.getLong(SEED, 0) * 999_983 + Thread.currentThread().getId();
+            LockSupport.parkNanos(MILLISECONDS.toNanos(new SplittableRandom(seed).nextInt(MAX_START_MILLIS + 1)));
+        }
+    }
+
     /** Its code is copied into {@link Thread}, so it can use only constants and the JDK. */
     static final class LateStart {
         private LateStart() {}
@@ -77,6 +92,15 @@ public final class Jitter {
             } catch (InterruptedException e) {
                 thread.interrupt();
             }
+        }
+    }
+
+    static final class LateRequest {
+        private LateRequest() {}
+
+        @Advice.OnMethodEnter
+        static void delay() {
+            delayFirstRequest();
         }
     }
 
