@@ -42,6 +42,15 @@ class FirstMistakesTest {
     }
 
     @Test
+    void readerThatRequestsTheWriteLock_isToldToCloseItsHold() throws InterruptedException {
+        Hold hold = locks.readWrite("stock").read().acquire(MAX_WAIT);
+        assertThatThrownBy(() -> locks.readWrite("stock").write().acquire(SHORT))
+                .hasMessageContainingAll(ADVICE, "upgrade", "close the hold first")
+                .hasMessageNotContaining("asReentrantLock()");
+        hold.close();
+    }
+
+    @Test
     void multiLock_namesTheLockThatItsThreadHolds() throws InterruptedException {
         Hold hold = stock.acquire(MAX_WAIT);
         assertThatThrownBy(() -> locks.multiLock(List.of("stock", "till")).acquire(SHORT))

@@ -206,6 +206,10 @@ final class ClientMutex implements Mutex, AsyncAttempt {
         return client.isHeldByThisThread(id);
     }
 
+    boolean isReadWrite() {
+        return id.isReadWrite();
+    }
+
     boolean isLockedInStore() {
         client.requireOpen();
         return LockInspection.isLocked(client.backend, id);

@@ -9,10 +9,14 @@ public final class ReentryAdvice {
 
     /** Returns the sentences that follow the timeout's message; empty unless the current thread holds the lock. */
     public static String of(Mutex mutex) {
-        return mutex instanceof ClientMutex standard && standard.isHeldByThisThread()
-                ? ". This thread has already acquired '" + LogText.excerpt(mutex.name())
-                        + "', and that hold is still open."
-                        + " acquire is not reentrant: close the hold first, or use Hold.reenter() or asReentrantLock()"
-                : "";
+        if (!(mutex instanceof ClientMutex standard) || !standard.isHeldByThisThread()) {
+            return "";
+        }
+        String advice = standard.isReadWrite()
+                ? "acquire cannot reenter, upgrade or downgrade a read-write lock: close the hold first."
+                        + " With asReadWriteLock(), a thread may reenter, and a writer may read"
+                : "acquire is not reentrant: close the hold first, or use Hold.reenter() or asReentrantLock()";
+        return ". This thread has already acquired '" + LogText.excerpt(mutex.name())
+                + "', and that hold is still open. " + advice;
     }
 }
