@@ -166,7 +166,7 @@ public final class CoordinatorThreads {
     /**
      * Stops the timers, and waits for running requests to the transaction log.
      *
-     * @param timeout the longest wait
+     * @param timeout the longest wait; with zero, running requests cause no warning
      */
     public void close(Duration timeout) {
         WorkGate.close(List.of(localWork), Duration.ZERO); // the close has already waited for its callers
@@ -175,7 +175,7 @@ public final class CoordinatorThreads {
         workThreads.shutdown();
         logThreads.shutdown();
         try {
-            if (!logThreads.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
+            if (!timeout.isZero() && !logThreads.awaitTermination(timeout.toNanos(), TimeUnit.NANOSECONDS)) {
                 logger.warn(
                         "The coordinator is closed, but the transaction log has not answered all requests within {} ms."
                                 + " The threads that wait for it end when it answers",
