@@ -381,9 +381,7 @@ public interface Dialect {
     String numberedRows(String column, long first);
 
     /** Released jars of {@code id-store-sql} call this method. */
-    default String numberedRows(String column) {
-        return numberedRows(column, 1);
-    }
+    String numberedRows(String column);
 
     /** Adds a row to such a table, and returns its number. Empty if the insert shows that the table has a greater one. */
     Optional<Long> insertNumbered(Statements sql, QualifiedTable table, String column) throws SQLException;
