@@ -5,6 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.coordkit.Coordkit;
 import io.coordkit.internal.ModuleVersions;
+import io.coordkit.outbox.Outbox;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Codec;
@@ -12,12 +13,12 @@ import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.tcc.TccSteps;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Set;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -29,6 +30,7 @@ class MixedVersionsTest {
     private static final Set<String> USERS_OF_SQL_CLIENT = Set.of(
             "sql-client", "lock-sql", "id-store-sql", "txn-core", "txn-tcc", "txn-2pc", "txn-saga", "txn-outbox");
     private static final String COMMITTED = "Committed[";
+    private static final String SENT = "Sent the message ";
 
     @TempDir
     private Path folder;
@@ -36,7 +38,7 @@ class MixedVersionsTest {
     static final class Application {
         private Application() {}
 
-        public static void main(String[] arguments) throws InterruptedException {
+        public static void main(String[] arguments) throws InterruptedException, SQLException {
             ParticipantType<String, Void> stock = ParticipantType.of("stock", Codec.text());
             try (Coordkit kit = Coordkit.on(JdbcConnectionPool.create("jdbc:h2:mem:shop;WRITE_DELAY=0", "", ""))
                     .participant(
@@ -44,6 +46,9 @@ class MixedVersionsTest {
                             TccSteps.of((step, name) -> null, (step, name, none) -> {}, (step, name, none) -> {}))
                     .open()) {
                 System.out.println(kit.tcc().begin("order-1").run(tx -> tx.call(stock, "book")));
+                Outbox outbox = kit.outbox();
+                String id = outbox.inTransaction(connection -> outbox.send(connection, "mail", null, new byte[1]));
+                System.out.println(SENT + id);
             }
         }
     }
@@ -62,11 +67,10 @@ class MixedVersionsTest {
                 .doesNotContain(COMMITTED, "NoClassDefFoundError");
     }
 
-    @Test
-    void aJarThatNeedsAMissingMethod_failsTheStartupAndNotATransaction() throws Exception {
-        assertThat(run(Released.SEVENTH, Set.of("txn-outbox")))
-                .contains("ConfigurationException", "txn-outbox.jar needs the method", "which sql-client-")
-                .doesNotContain(COMMITTED, "NoSuchMethodError");
+    @ParameterizedTest
+    @ValueSource(strings = {Released.SIXTH, Released.SEVENTH})
+    void aReleasedOutbox_sendsWithTheCurrentSqlClient(String release) throws Exception {
+        assertThat(run(release, Set.of("txn-outbox"))).contains("txn-outbox.jar", SENT);
     }
 
     @ParameterizedTest

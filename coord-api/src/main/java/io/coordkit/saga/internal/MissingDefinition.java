@@ -12,11 +12,6 @@ import java.util.Optional;
  */
 public record MissingDefinition(String name, int version, long sagas, String problem, String remedy, boolean isStuck) {
 
-    /** Released jars of {@code txn-saga} call this constructor. */
-    public MissingDefinition(String name, int version, long sagas, String problem, String remedy) {
-        this(name, version, sagas, problem, remedy, true);
-    }
-
     /** An admin that can compare the open sagas with the running processes. */
     public interface Source {
         List<MissingDefinition> missingDefinitions();
