@@ -5,7 +5,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import io.coordkit.Coordkit;
 import io.coordkit.internal.ModuleVersions;
-import io.coordkit.outbox.Outbox;
+import io.coordkit.outbox.Inbox;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Codec;
@@ -30,7 +30,7 @@ class MixedVersionsTest {
     private static final Set<String> USERS_OF_SQL_CLIENT = Set.of(
             "sql-client", "lock-sql", "id-store-sql", "txn-core", "txn-tcc", "txn-2pc", "txn-saga", "txn-outbox");
     private static final String COMMITTED = "Committed[";
-    private static final String SENT = "Sent the message ";
+    private static final String RECEIVED = "Received the message";
 
     @TempDir
     private Path folder;
@@ -46,9 +46,10 @@ class MixedVersionsTest {
                             TccSteps.of((step, name) -> null, (step, name, none) -> {}, (step, name, none) -> {}))
                     .open()) {
                 System.out.println(kit.tcc().begin("order-1").run(tx -> tx.call(stock, "book")));
-                Outbox outbox = kit.outbox();
-                String id = outbox.inTransaction(connection -> outbox.send(connection, "mail", null, new byte[1]));
-                System.out.println(SENT + id);
+                Inbox inbox = kit.inbox("mail");
+                if (kit.outbox().inTransaction(connection -> inbox.once(connection, "mail-1", same -> {}))) {
+                    System.out.println(RECEIVED);
+                }
             }
         }
     }
@@ -69,8 +70,8 @@ class MixedVersionsTest {
 
     @ParameterizedTest
     @ValueSource(strings = {Released.SIXTH, Released.SEVENTH})
-    void aReleasedOutbox_sendsWithTheCurrentSqlClient(String release) throws Exception {
-        assertThat(run(release, Set.of("txn-outbox"))).contains("txn-outbox.jar", SENT);
+    void aReleasedInbox_worksWithTheCurrentSqlClient(String release) throws Exception {
+        assertThat(run(release, Set.of("txn-outbox"))).contains("txn-outbox.jar", RECEIVED);
     }
 
     @ParameterizedTest
