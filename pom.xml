@@ -65,7 +65,7 @@
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <!-- The number of the release in docs/production/upgrades.md. The Maven version stays, because users' POMs name it. -->
-    <coordkit.release>8</coordkit.release>
+    <coordkit.release>9</coordkit.release>
 
     <!-- That of Quarkus 3.33. -->
     <agroal.version>3.0.1</agroal.version>

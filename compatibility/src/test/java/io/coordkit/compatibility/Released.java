@@ -38,9 +38,12 @@ final class Released {
     /** The commit of release 7. */
     static final String SEVENTH = "691c3699";
 
-    static final String LAST = SEVENTH;
+    /** The commit of release 8. */
+    static final String EIGHTH = "3520b9a2";
 
-    static final List<String> ALL = List.of(FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH);
+    static final String LAST = EIGHTH;
+
+    static final List<String> ALL = List.of(FIRST, SECOND, THIRD, FOURTH, FIFTH, SIXTH, SEVENTH, EIGHTH);
 
     /** The releases with jars of their modules. The third, fifth and sixth take part only in full runs. */
     static final List<String> WITH_JARS = TestSize.isFull() ? since(SECOND) : List.of(SECOND, FOURTH, LAST);

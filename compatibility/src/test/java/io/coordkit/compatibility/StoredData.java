@@ -14,6 +14,7 @@ import io.coordkit.observe.CoordObserver;
 import io.coordkit.product.fixtures.Database;
 import io.coordkit.sql.SqlFence;
 import io.coordkit.testkit.ChildJvm;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.EtcdServer;
 import io.coordkit.testkit.server.RedisServer;
 import io.coordkit.txn.core.FileTxnLog;
@@ -140,6 +141,13 @@ final class StoredData {
                     hold -> fence.enter(Shelf.GUARDED, hold),
                     ranges,
                     RedisIds.workers(redisson));
+            var unused = RedisLocks.using(redisson, Shelf.OPTIONS, CoordObserver.NONE)
+                    .mutex(Shelf.LOCK)
+                    .acquireAsync(Duration.ofMinutes(1));
+            Patiently.await(
+                    "a waiter has arrived",
+                    Duration.ofMinutes(1),
+                    () -> redisson.getKeys().getKeysStream().anyMatch(key -> key.contains(":a:")));
             RedisKeys.write(server, HOME.resolve("redis.json"));
             SqlDump.write(Database.H2, floor, HOME.resolve("redis-floor.sql"));
             Files.writeString(HOME.resolve("redis-taken.txt"), taken + "\n");

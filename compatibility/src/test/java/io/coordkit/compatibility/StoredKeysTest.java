@@ -24,7 +24,6 @@ import io.coordkit.testkit.server.EtcdServer;
 import io.coordkit.testkit.server.RedisServer;
 import io.etcd.jetcd.Client;
 import java.nio.file.Files;
-import java.nio.file.Path;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -59,7 +58,8 @@ class StoredKeysTest {
                     RangeAllocator ranges = RedisIds.ranges(redisson, SqlRangeAllocator.using(floor));
                     WorkerLeaseSource workers = RedisIds.workers(redisson)) {
                 assertContinues(
-                        Released.data(release, "redis-taken.txt"),
+                        release,
+                        "redis-taken.txt",
                         () -> RedisKeys.expire(server),
                         locks,
                         hold -> fence.enter(Shelf.GUARDED, hold),
@@ -82,7 +82,8 @@ class StoredKeysTest {
                     RangeAllocator ranges = EtcdIds.ranges(client, 1000);
                     WorkerLeaseSource workers = EtcdIds.workers(client)) {
                 assertContinues(
-                        Released.data(release, "etcd-taken.txt"),
+                        release,
+                        "etcd-taken.txt",
                         () -> client.getLeaseClient().revoke(lease).join(),
                         locks,
                         hold -> fence.enter(StoredData.guarded(), hold).get(),
@@ -102,7 +103,8 @@ class StoredKeysTest {
                 RangeAllocator ranges = SqlRangeAllocator.using(database);
                 WorkerLeaseSource workers = SqlWorkerLeases.using(database)) {
             assertContinues(
-                    Released.data(release, kind.prefix() + "-taken.txt"),
+                    release,
+                    kind.prefix() + "-taken.txt",
                     () -> expireAt(database, Instant.now().minusSeconds(60)),
                     locks,
                     StoredData.fenceIn(database),
@@ -116,20 +118,24 @@ class StoredKeysTest {
     }
 
     private static void assertContinues(
-            Path file,
+            String release,
+            String file,
             Executable expire,
             LockClient locks,
             Shelf.Fence fence,
             RangeAllocator ranges,
             WorkerLeaseSource workers)
             throws Exception {
-        String[] taken = Files.readString(file).strip().split(" ", -1);
+        String[] taken = Files.readString(Released.data(release, file)).strip().split(" ", -1);
         long token = Long.parseLong(taken[0]);
         long lastId = Long.parseLong(taken[1]);
 
         assertThat(locks.mutex(Shelf.LOCK).tryAcquire())
                 .as("held until its TTL ends")
                 .isEmpty();
+        if (Released.since(Released.EIGHTH).contains(release)) {
+            assertThat(Shelf.addressOfLeader(locks)).contains(Shelf.LEADER);
+        }
         assertDoesNotThrow(expire);
         try (LockClient early = MemoryLocks.create().connect();
                 Hold older = early.mutex(Shelf.LOCK).acquire(LONG_ENOUGH);
