@@ -20,7 +20,7 @@ compose-demo: ## run the sample in containers, with MySQL, Redis and etcd
 check: ## lint the changed modules, and run the quick tests that need no server; MODULE=lock-redis checks one module
 	scripts/check $(MODULE)
 
-lint: ## check the format, warnings, null safety and the released API; MODULE=lock-redis checks one module
+lint: ## check the format, warnings, null safety and versions; MODULE=lock-redis checks one module
 	scripts/build-for-tests --lint $(foreach name,$(MODULE),$(or $(wildcard $(name)),:$(name)))
 
 test: maven ## test every rule of the core on real servers, and run the other modules' quick tests; MODULE=lock-redis runs all tests of one module
@@ -41,7 +41,7 @@ test-jitter: ## run the changed test classes five times with seeded delays, to f
 	scripts/install-test-servers
 	scripts/test-jitter $(TESTS)
 
-compatibility: ## run the last release's examples and contracts on the current modules, and the tests beside releases and other libraries
+compatibility: ## run the last release's examples and quick starts, open the data of all releases, and run beside the last one and other libraries
 	scripts/released-jars
 	scripts/install-test-servers
 	scripts/run-tests -Pcompatibility

@@ -20,7 +20,6 @@ jobs:
     steps:
       - uses: actions/checkout@v5
         with:
-          fetch-depth: 0 # the released jars come from the history
           persist-credentials: false
       - uses: ./.github/actions/prepare
       - run: make lint

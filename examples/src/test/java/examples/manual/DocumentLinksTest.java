@@ -30,7 +30,7 @@ class DocumentLinksTest {
     @Test
     void everyRelativeLink_leadsSomewhere() throws IOException {
         List<String> broken = new ArrayList<>();
-        for (Path document : documents()) {
+        for (Path document : files(".md")) {
             String text = CODE.matcher(Files.readString(document)).replaceAll("");
             for (MatchResult link : LINK.matcher(text).results().toList()) {
                 Path target = link.group(1).isEmpty()
@@ -48,11 +48,8 @@ class DocumentLinksTest {
     @Test
     void everySectionThatAMessageOrCommentNames_exists() throws IOException {
         List<MatchResult> named = new ArrayList<>();
-        try (Stream<Path> files = Files.walk(ROOT)) {
-            List<Path> sources = files.filter(file -> file.toString().endsWith(".java"))
-                    .filter(file -> file.toString().contains("/src/main/java/"))
-                    .toList();
-            for (Path source : sources) {
+        for (Path source : files(".java")) {
+            if (source.toString().contains("/src/main/java/")) {
                 PAGE_NAMED.matcher(Files.readString(source)).results().forEach(named::add);
             }
         }
@@ -65,9 +62,10 @@ class DocumentLinksTest {
         });
     }
 
-    private static List<Path> documents() throws IOException {
+    /** Leaves out what the build has written, such as the files of the last release. */
+    private static List<Path> files(String ending) throws IOException {
         try (Stream<Path> files = Files.walk(ROOT)) {
-            return files.filter(file -> file.toString().endsWith(".md"))
+            return files.filter(file -> file.toString().endsWith(ending))
                     .filter(file -> Stream.of("target", "node_modules")
                             .noneMatch(name -> ROOT.relativize(file).toString().contains(name + "/")))
                     .toList();

@@ -28,9 +28,9 @@ final class ReleaseLoader extends URLClassLoader {
                 .toList());
     }
 
-    static ReleaseLoader ofRelease(String commit) throws IOException {
-        try (Stream<Path> jars = Files.list(ReleasedJars.of(commit))) {
-            return of(jars.toList());
+    static ReleaseLoader ofLastRelease() throws IOException {
+        try (Stream<Path> jars = Files.list(ReleasedJars.folder())) {
+            return of(jars.filter(Files::isRegularFile).toList());
         }
     }
 

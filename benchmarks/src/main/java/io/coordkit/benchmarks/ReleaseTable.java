@@ -11,20 +11,18 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * Compares the current code with the jars of releases. All versions run in this process and use the same servers, where
+ * Compares the current code with the jars of the last release. Both versions run in this process and use the same servers, where
  * each has its own database.
  */
 final class ReleaseTable {
-    private static final List<String> RELEASES = List.of("5277d40a", "e350e18e");
-
-    /** The versions warm up in turns, so that none of them is the first to use the shared libraries. */
+    /** The versions warm up in turns, so that neither of them is the first to use the shared libraries. */
     private static final int WARM_UP_TURNS = 10;
 
     private static final Duration WARM_UP_TURN = Rounds.scaled(Duration.ofSeconds(3));
 
     private ReleaseTable() {}
 
-    /** Takes two and a half minutes. */
+    /** Takes two minutes. */
     static RateTable measure(ReleaseLoad load, Database database) throws Exception {
         RateTable table = new RateTable(load + " per second", Rounds.scaled(TransferTable.ROUND));
         Deque<AutoCloseable> parts = new ArrayDeque<>();
@@ -52,9 +50,7 @@ final class ReleaseTable {
         }
         Map<String, ReleaseLoader> loaders = new LinkedHashMap<>();
         loaders.put(RateTable.COORDKIT, ReleaseLoader.ofCurrentCode());
-        for (String release : RELEASES) {
-            loaders.put(release, ReleaseLoader.ofRelease(release));
-        }
+        loaders.put("Last release", ReleaseLoader.ofLastRelease());
         Map<String, Workers> versions = new LinkedHashMap<>();
         for (Map.Entry<String, ReleaseLoader> each : loaders.entrySet()) {
             List<String> urls = servers.stream()

@@ -15,7 +15,6 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.FieldSource;
 
 /**
@@ -26,29 +25,24 @@ import org.junit.jupiter.params.provider.FieldSource;
 class BacklogsSideBySideTest {
     private static final String CURRENT = System.getProperty("java.class.path");
 
-    private static final List<Arguments> CASES = List.of(
-            Arguments.of(Released.LAST, Database.POSTGRESQL),
-            Arguments.of(Released.THIRD, Database.MARIADB),
-            Arguments.of(Released.FOURTH, Database.MARIADB),
-            Arguments.of(Released.THIRD, Database.POSTGRESQL),
-            Arguments.of(Released.FOURTH, Database.POSTGRESQL),
-            Arguments.of(Released.LAST, Database.MARIADB));
-    static final List<Arguments> UPGRADED = TestSize.everyNth(CASES.size(), 0, CASES);
-    static final List<Arguments> ROLLED_BACK = TestSize.everyNth(CASES.size(), 1, CASES);
+    private static final List<Database> SERVERS = List.of(Database.POSTGRESQL, Database.MARIADB);
+
+    static final List<Database> UPGRADED = TestSize.everyNth(2, 0, SERVERS);
+    static final List<Database> ROLLED_BACK = TestSize.everyNth(2, 1, SERVERS);
 
     @TempDir
     private Path directory;
 
     @ParameterizedTest
     @FieldSource("UPGRADED")
-    void currentProcess_worksBesideAReleasedOne_andTakesOver(String release, Database kind) throws Exception {
-        assertTakesOver(kind, Released.classPath(release), CURRENT);
+    void currentProcess_worksBesideAReleasedOne_andTakesOver(Database kind) throws Exception {
+        assertTakesOver(kind, Released.classPath(), CURRENT);
     }
 
     @ParameterizedTest
     @FieldSource("ROLLED_BACK")
-    void releasedProcess_worksBesideACurrentOne_andTakesOver(String release, Database kind) throws Exception {
-        assertTakesOver(kind, CURRENT, Released.classPath(release));
+    void releasedProcess_worksBesideACurrentOne_andTakesOver(Database kind) throws Exception {
+        assertTakesOver(kind, CURRENT, Released.classPath());
     }
 
     private void assertTakesOver(Database kind, String ofVictim, String ofSurvivor) throws Exception {

@@ -5,6 +5,7 @@ import static io.coordkit.txn.spi.Operation.CONFIRM;
 import static io.coordkit.txn.spi.Operation.TRY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
@@ -21,7 +22,6 @@ import io.coordkit.txn.spi.TryReply;
 import io.coordkit.txn.spi.TxnOrigin;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.OutsideCall;
-import io.coordkit.txn.tcc.OutsideGuarantee;
 import io.coordkit.txn.tcc.OutsideSteps;
 import io.coordkit.txn.tcc.TccSteps;
 import java.net.URI;
@@ -58,7 +58,7 @@ final class BranchBacklog implements Backlog {
         this.effects = new Effects(database);
         this.stalls = stalls;
         this.cards = GuardedParticipant.outside(
-                        database, type(CARDS), new Provider(), OutsideGuarantee.repeatsAnswers(MEMORY))
+                        database, type(CARDS), new Provider(), KeyGuarantee.repeatsAnswers(MEMORY))
                 .retention(MEMORY)
                 .reservationTtl(Duration.ofSeconds(1))
                 .asks(LOG_NAME, inquiry -> CompletableFuture.completedStage(answer(inquiry)))

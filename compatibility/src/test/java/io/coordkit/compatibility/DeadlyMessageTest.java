@@ -50,7 +50,7 @@ class DeadlyMessageTest {
             assertThat(admin.show(deadly).orElseThrow().lastError()).contains("5 processes have died");
 
             String later = send(outbox, "c", "healthy");
-            assertThat(diesBefore(() -> admin.show(later).isEmpty(), Released.classPath(Released.THIRD), url))
+            assertThat(diesBefore(() -> admin.show(later).isEmpty(), Released.classPath(), url))
                     .isFalse();
             assertThat(admin.messages("mail", null, "", 3))
                     .extracting(OutboxAdmin.Waiting::id)

@@ -28,12 +28,12 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Processes of two releases and the current version issue IDs from the same stores. No ID is issued twice. */
+/** Processes of the last release and of the current version issue IDs from the same stores. No ID is issued twice. */
 @Tag("compatibility")
 class IdsSideBySideTest {
     private static final Duration LONG_ENOUGH = Duration.ofMinutes(4);
     private static final Duration WINDOW = Duration.ofSeconds(3);
-    private static final int PROCESSES = TestSize.of(3, 6);
+    private static final int PROCESSES = TestSize.of(2, 6);
 
     @TempDir
     private Path directory;
@@ -120,7 +120,7 @@ class IdsSideBySideTest {
                                     .flatMap(tag -> ((SnowflakeIds) kit.ids(tag)).view().workers().stream())
                                     .noneMatch(WorkerRecords.Entry::taken));
             try (ChildJvm released = ChildJvm.startOn(
-                    Released.classPath(Released.LAST), IdProcess.class, output(0), arguments.toArray(String[]::new))) {
+                    Released.classPath(), IdProcess.class, output(0), arguments.toArray(String[]::new))) {
                 Patiently.await("the released process has its numbers", LONG_ENOUGH, () -> Files.exists(ids(0)));
                 renewals.isShut = false;
                 Patiently.await("all losses are noticed", LONG_ENOUGH, () -> renewals.lost.size() == tags.size());

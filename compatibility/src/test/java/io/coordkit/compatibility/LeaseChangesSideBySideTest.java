@@ -41,7 +41,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** This process and one of a release extend, shorten, inspect and end each other's locks and leases. */
+/** This process and one of the last release extend, shorten, inspect and end each other's locks and leases. */
 @Execution(ExecutionMode.CONCURRENT)
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @Tag("compatibility")
@@ -56,15 +56,11 @@ class LeaseChangesSideBySideTest {
 
     private record Store(String uri, LockClient locks) {}
 
-    String release() {
-        return Released.SECOND;
-    }
-
     @BeforeAll
     void startReleased(@TempDir Path answers) {
         directory = answers;
         released = ChildJvm.startOn(
-                Released.classPath(release()), LockCommands.class, answers.resolve("output"), answers.toString());
+                Released.classPath(), LockCommands.class, answers.resolve("output"), answers.toString());
     }
 
     @AfterAll
@@ -194,9 +190,8 @@ class LeaseChangesSideBySideTest {
         }
     }
 
-    /** Release 2 has no admin for databases. */
     @ParameterizedTest
-    @EnumSource(names = {"REDIS", "REDLOCK", "ETCD", "ZOOKEEPER"})
+    @EnumSource
     void releasedAdmin_takesLocksAndLeasesFromACurrentHolder(LockStore store) throws Exception {
         Shared plain = new Shared(store);
         try (Hold hold = plain.mutex.acquire(MAX_WAIT)) {
@@ -221,14 +216,8 @@ class LeaseChangesSideBySideTest {
         try (Hold hold = revoked.extendedLease()) {
             String taken = revoked.ask(FORCE_RELEASE);
             assertThat(revoked.ask(TRY_ACQUIRE)).isEqualTo(NONE);
-            if (store == LockStore.ETCD && release().equals(Released.SECOND)) {
-                // That release revokes no lease on etcd, not even one of its own.
-                assertThat(taken).isEqualTo(NONE);
-                hold.extend(LONG_LEASE);
-            } else {
-                assertThat(taken).containsOnlyDigits();
-                assertThatThrownBy(() -> hold.extend(LONG_LEASE)).isInstanceOf(LockLostException.class);
-            }
+            assertThat(taken).containsOnlyDigits();
+            assertThatThrownBy(() -> hold.extend(LONG_LEASE)).isInstanceOf(LockLostException.class);
         }
     }
 }

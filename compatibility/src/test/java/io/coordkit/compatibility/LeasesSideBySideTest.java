@@ -14,9 +14,8 @@ import java.util.List;
 import java.util.UUID;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
 
 /** The released and the current version respect each other's leases, also after the holder has ended. */
 @Tag("compatibility")
@@ -24,9 +23,8 @@ class LeasesSideBySideTest {
     private final String ofCurrent = "current:" + UUID.randomUUID();
     private final String ofReleased = "released:" + UUID.randomUUID();
 
-    @ParameterizedTest
-    @FieldSource("io.coordkit.compatibility.Released#WITH_JARS")
-    void leaseOfOneVersion_excludesTheOther(String release, @TempDir Path directory) throws Exception {
+    @Test
+    void leaseOfOneVersion_excludesTheOther(@TempDir Path directory) throws Exception {
         List<String> stores = List.of(
                 Database.POSTGRESQL.createUrl(),
                 Database.MARIADB.createUrl(),
@@ -40,7 +38,7 @@ class LeasesSideBySideTest {
             }
         }
 
-        assertThat(busyForReleased(release, stores, directory)).isEqualTo(stores);
+        assertThat(busyForReleased(stores, directory)).isEqualTo(stores);
 
         for (String store : stores) {
             try (LockClient locks = Locks.open(store)) {
@@ -49,12 +47,12 @@ class LeasesSideBySideTest {
         }
     }
 
-    private List<String> busyForReleased(String release, List<String> stores, Path directory) throws Exception {
+    private List<String> busyForReleased(List<String> stores, Path directory) throws Exception {
         Path answers = directory.resolve("answers");
         Path output = directory.resolve("output");
         String[] arguments = Stream.concat(Stream.of(answers.toString(), ofCurrent, ofReleased), stores.stream())
                 .toArray(String[]::new);
-        try (ChildJvm released = ChildJvm.startOn(Released.classPath(release), LeaseProcess.class, output, arguments)) {
+        try (ChildJvm released = ChildJvm.startOn(Released.classPath(), LeaseProcess.class, output, arguments)) {
             assertThat(released.waitFor(LONG_ENOUGH))
                     .as("%s", Files.readString(output))
                     .hasValue(0);

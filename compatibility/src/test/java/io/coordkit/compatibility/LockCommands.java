@@ -22,7 +22,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 
 /**
- * A process that uses locks as its standard input says. It calls only methods that release 2 has. Each line is
+ * A process that uses locks as its standard input says. It calls only methods that the last release has. Each line is
  * {@code NUMBER URI NAME COMMAND}, and runs on a thread of its own. The answer goes to the file with that number.
  */
 final class LockCommands {

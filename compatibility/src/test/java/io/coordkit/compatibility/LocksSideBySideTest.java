@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Tag;
 
 /**
- * Processes of two releases and the current version exclude each other. One of them is killed while it holds a lock.
+ * Processes of the last release and of the current version exclude each other. One of them is killed while it holds a lock.
  */
 @Tag("compatibility")
 class LocksSideBySideTest {
@@ -26,7 +26,7 @@ class LocksSideBySideTest {
     }
 
     /**
-     * One process of release 2, one of this version with Lettuce and without Redisson, and one with Redisson.
+     * One released process, one of this version with Lettuce and without Redisson, and one with Redisson.
      * Each subclass kills another one of them.
      */
     abstract static class ThreeKinds extends LockProcessesContract {
@@ -55,7 +55,7 @@ class LocksSideBySideTest {
     @Nested
     class OnRedisWithTwoLibraries extends ThreeKinds {
         OnRedisWithTwoLibraries() {
-            super(0, withoutRedisson(Released.classPath(Released.SECOND)));
+            super(0, withoutRedisson(Released.classPath()));
         }
 
         @Override
@@ -68,7 +68,7 @@ class LocksSideBySideTest {
     @Tag("topology")
     class OnRedisClusterWithTwoLibraries extends ThreeKinds {
         OnRedisClusterWithTwoLibraries() {
-            super(1, Released.classPath(Released.SECOND));
+            super(1, Released.classPath());
         }
 
         @Override
@@ -80,7 +80,7 @@ class LocksSideBySideTest {
     @Nested
     class OnRedlockWithTwoLibraries extends ThreeKinds {
         OnRedlockWithTwoLibraries() {
-            super(2, Released.classPath(Released.SECOND));
+            super(2, Released.classPath());
         }
 
         @Override

@@ -124,7 +124,7 @@ class MigrationToolsTest {
     @MethodSource("toolsAndDatabases")
     void columnsThatAStartHasAdded_areSkipped_andOldTransactionsComplete(MigrationTool tool, Database kind)
             throws Exception {
-        DataSource database = started(SqlDump.load(kind, Released.data(Released.SECOND, kind.prefix() + ".sql")));
+        DataSource database = started(SqlDump.load(kind, Released.data(2, kind.prefix() + ".sql")));
 
         tool.migrate(kind, database, own, ALL);
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A service gets its name while work that a release began without one is unfinished. */
+/** A service gets its name while work that the last release began without one is unfinished. */
 @Tag("slow")
 @Tag("compatibility")
 class NameAfterUpgradeTest {
@@ -28,8 +28,8 @@ class NameAfterUpgradeTest {
         Path output = folder.resolve("output");
         List<OutsideCall> calls = new CopyOnWriteArrayList<>();
         try (Bookshop database = new Bookshop(Database.POSTGRESQL);
-                ChildJvm old = ChildJvm.startOn(
-                        Released.classPath(Released.FOURTH), UnnamedShop.class, output, database.pool.getJdbcUrl())) {
+                ChildJvm old =
+                        ChildJvm.startOn(Released.classPath(), UnnamedShop.class, output, database.pool.getJdbcUrl())) {
             assertThat(old.waitFor(MAX_WAIT.multipliedBy(2)))
                     .as(() -> contentOf(output.toFile()))
                     .hasValue(0);

@@ -1,6 +1,6 @@
 package io.coordkit.compatibility;
 
-import static io.coordkit.compatibility.ShopCommands.MAX_WAIT;
+import static io.coordkit.compatibility.Backlog.MAX_WAIT;
 
 import io.coordkit.product.fixtures.Database;
 import io.coordkit.testkit.Crowd;
@@ -29,6 +29,7 @@ import io.grpc.BindableService;
 import io.grpc.Grpc;
 import io.grpc.InsecureChannelCredentials;
 import io.grpc.InsecureServerCredentials;
+import io.grpc.ManagedChannel;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
@@ -47,8 +48,8 @@ import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
 
 /**
- * A process with shops that retry their gids, and with participants of such shops. It calls only methods that release 3
- * has. The two sides meet in a directory, whose name begins with their transport. Ports, effects and outcomes are files
+ * A process with shops that retry their gids, and with participants of such shops. It calls only methods that the last
+ * release has. The two sides meet in a directory, whose name begins with their transport. Ports, effects and outcomes are files
  * there. Nothing is closed, because the process is killed.
  */
 record RepeatingShop(Path directory) {
@@ -72,10 +73,7 @@ record RepeatingShop(Path directory) {
         int port = port("logs");
         InquiryEndpoint logs = isHttp()
                 ? HttpEndpoints.inquiries(url(port), ACCESS)
-                : GrpcInquiries.endpoint(
-                        Grpc.newChannelBuilderForAddress("127.0.0.1", port, InsecureChannelCredentials.create())
-                                .build(),
-                        Access.open());
+                : GrpcInquiries.endpoint(channel(port), Access.open());
         DataSource shared = Database.H2.create();
         Map<String, BranchEndpoint> served = new HashMap<>();
         for (String name : NAMES) {
@@ -119,7 +117,9 @@ record RepeatingShop(Path directory) {
 
     private Tcc coordinator(TxnLog log, String home) throws IOException {
         int port = port("participants");
-        BranchEndpoint remote = isHttp() ? HttpEndpoints.participant(url(port), ACCESS) : ShopCommands.connect(port);
+        BranchEndpoint remote = isHttp()
+                ? HttpEndpoints.participant(url(port), ACCESS)
+                : GrpcParticipants.endpoint(channel(port), Access.open());
         BranchEndpoint lossy = call -> call.gid().equals("lost-confirm") && call.operation() == Operation.CONFIRM
                 ? new CompletableFuture<>()
                 : remote.call(call);
@@ -166,6 +166,11 @@ record RepeatingShop(Path directory) {
 
     private boolean isHttp() {
         return directory.getFileName().toString().startsWith("http");
+    }
+
+    private static ManagedChannel channel(int port) {
+        return Grpc.newChannelBuilderForAddress("127.0.0.1", port, InsecureChannelCredentials.create())
+                .build();
     }
 
     private static URI url(int port) {

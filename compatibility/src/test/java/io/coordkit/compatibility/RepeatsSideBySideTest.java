@@ -12,20 +12,18 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Retried gids with release 3 on either side. Committed branches are always confirmed. */
+/** Retried gids over HTTP and gRPC, with the last release on either side. Only committed branches are confirmed. */
 @Tag("compatibility")
 class RepeatsSideBySideTest {
-    private record Pair(RepeatingShop files, boolean isShopCurrent, boolean areParticipantsCurrent) {}
-
     @Test
-    void eachUpgradedSideAddsItsProtection(@TempDir Path directory) throws IOException {
-        List<Pair> pairs = new ArrayList<>();
+    void coordinatorsAndParticipantsOfBothVersions_agree(@TempDir Path directory) throws IOException {
+        List<RepeatingShop> pairs = new ArrayList<>();
         List<String> current = new ArrayList<>();
         List<String> released = new ArrayList<>();
         for (String transport : List.of("http", "grpc")) {
-            for (String old : List.of("shop", "participants", "nothing")) {
+            for (String old : List.of("shop", "participants")) {
                 Path files = Files.createDirectory(directory.resolve(transport + "-with-old-" + old));
-                pairs.add(new Pair(new RepeatingShop(files), !old.equals("shop"), !old.equals("participants")));
+                pairs.add(new RepeatingShop(files));
                 for (String side : List.of("shop", "participants")) {
                     (side.equals(old) ? released : current).add(side + " " + files);
                 }
@@ -35,35 +33,29 @@ class RepeatsSideBySideTest {
         try (ChildJvm one = ChildJvm.start(
                         RepeatingShop.class, directory.resolve("current"), current.toArray(String[]::new));
                 ChildJvm other = ChildJvm.startOn(
-                        Released.classPath(Released.THIRD),
+                        Released.classPath(),
                         RepeatingShop.class,
                         directory.resolve("released"),
                         released.toArray(String[]::new))) {
-            for (Pair pair : pairs) {
+            for (RepeatingShop pair : pairs) {
                 check(pair);
             }
             assertThat(one.isAlive() && other.isAlive()).isTrue();
         }
     }
 
-    private static void check(Pair pair) throws IOException {
+    private static void check(RepeatingShop pair) throws IOException {
         expect(pair, "lost-confirm.card", "confirmed");
         expect(pair, "other-path.wallet", "confirmed");
         expect(pair, "two-logs.card", "confirmed");
         expect(pair, "same-table.outcome", "Aborted");
         expect(pair, "same-table.voucher", "cancelled");
-        if (pair.areParticipantsCurrent()) {
-            expect(pair, "two-logs.outcome", "Aborted");
-            expect(pair, "same-table.log", "finished");
-        }
-        // A released side still mistakes the card for the wallet.
-        expect(
-                pair,
-                "other-path.card",
-                pair.isShopCurrent() && pair.areParticipantsCurrent() ? "cancelled" : "confirmed");
+        expect(pair, "two-logs.outcome", "Aborted");
+        expect(pair, "same-table.log", "finished");
+        expect(pair, "other-path.card", "cancelled");
     }
 
-    private static void expect(Pair pair, String name, String text) throws IOException {
-        assertThat(pair.files().await(name)).as("%s of %s", name, pair).isEqualTo(text);
+    private static void expect(RepeatingShop pair, String name, String text) throws IOException {
+        assertThat(pair.await(name)).as("%s of %s", name, pair).isEqualTo(text);
     }
 }

@@ -3,6 +3,8 @@ package io.coordkit.compatibility;
 import io.coordkit.id.sql.SqlRangeAllocator;
 import io.coordkit.id.sql.SqlWorkerLeases;
 import io.coordkit.product.fixtures.Database;
+import io.coordkit.txn.Codec;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -11,8 +13,7 @@ import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.TccCoordinator;
-import io.coordkit.txn.tcc.TccParticipant;
-import java.nio.charset.StandardCharsets;
+import io.coordkit.txn.tcc.TccSteps;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -32,6 +33,8 @@ import javax.sql.DataSource;
 final class Shop {
     static final int PIECES = 10;
     static final int SOLD = 2;
+    static final ParticipantType<String, Void> STOCK = ParticipantType.of("stock", Codec.text());
+    static final String PIECE = "a piece";
     static final String TAG = "order";
     static final Duration WINDOW = Duration.ofSeconds(1);
     /** The last ID that the released version has issued. */
@@ -51,8 +54,7 @@ final class Shop {
         }
         SqlWorkerLeases.using(stock).acquire(TAG, 1, WINDOW);
 
-        GuardedParticipant guarded = GuardedParticipant.on(stock, pieces(), bytes -> bytes)
-                .name("stock")
+        GuardedParticipant guarded = GuardedParticipant.on(stock, STOCK, pieces())
                 .reservationTtl(Duration.ofMinutes(1))
                 .asks(LOG_NAME, inquiry -> new CompletableFuture<>())
                 .open();
@@ -101,7 +103,7 @@ final class Shop {
         try {
             tcc.begin(gid).timeout(Duration.ofMinutes(5)).run(tx -> {
                 for (String participant : participants) {
-                    tx.enlist(participant, "a piece".getBytes(StandardCharsets.UTF_8));
+                    tx.enlist(ParticipantType.of(participant, Codec.text()), PIECE);
                 }
                 return gid;
             });
@@ -113,8 +115,7 @@ final class Shop {
     /** Completes the transactions. Returns the state of the pieces when no piece is reserved any more. */
     static String finish(TxnLog log, DataSource stock) throws Exception {
         CompletableFuture<Tcc> coordinator = new CompletableFuture<>();
-        try (GuardedParticipant guarded = GuardedParticipant.on(stock, pieces(), bytes -> bytes)
-                        .name("stock")
+        try (GuardedParticipant guarded = GuardedParticipant.on(stock, STOCK, pieces())
                         .reservationTtl(Duration.ofSeconds(1))
                         .asks(
                                 LOG_NAME,
@@ -139,13 +140,16 @@ final class Shop {
         }
     }
 
-    static TccParticipant<byte[]> pieces() {
-        return TccParticipant.of(
-                (db, call, payload) ->
-                        db.execute("UPDATE stock SET available = available - 1, reserved = reserved + 1"),
-                (db, call, payload) -> db.execute("UPDATE stock SET reserved = reserved - 1, sold = sold + 1"),
-                (db, call, payload) ->
-                        db.execute("UPDATE stock SET reserved = reserved - 1, available = available + 1"));
+    static TccSteps<String, Void> pieces() {
+        return TccSteps.of(
+                (step, piece) -> {
+                    step.handle().execute("UPDATE stock SET available = available - 1, reserved = reserved + 1");
+                    return null;
+                },
+                (step, piece, none) ->
+                        step.handle().execute("UPDATE stock SET reserved = reserved - 1, sold = sold + 1"),
+                (step, piece, none) ->
+                        step.handle().execute("UPDATE stock SET reserved = reserved - 1, available = available + 1"));
     }
 
     static int number(DataSource database, String column) throws SQLException {

@@ -97,7 +97,11 @@ final class SqlDump {
 
     /** Creates a database with the content of a file. */
     static DataSource load(Database kind, Path file) throws Exception {
-        DataSource database = kind.create();
+        return load(kind.create(), file);
+    }
+
+    /** Fills an empty database with the content of a file, and returns it. */
+    static DataSource load(DataSource database, Path file) throws Exception {
         try (Connection connection = database.getConnection();
                 Statement statement = connection.createStatement()) {
             for (String sql : Files.readAllLines(file)) {

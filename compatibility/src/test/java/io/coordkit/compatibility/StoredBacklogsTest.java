@@ -14,11 +14,11 @@ import org.junit.jupiter.params.provider.FieldSource;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("compatibility")
 class StoredBacklogsTest {
-    static final List<Arguments> STORED = Released.databasesSince(Released.THIRD);
+    static final List<Arguments> STORED = Released.databasesSince(3);
 
     @ParameterizedTest
     @FieldSource("STORED")
-    void sagas_end_andEachStepTakesEffectOnce(String release, Database kind) throws Exception {
+    void sagas_end_andEachStepTakesEffectOnce(int release, Database kind) throws Exception {
         try (Backlog sagas = new SagaBacklog(load(release, kind), Stalls.OFF)) {
             sagas.finish();
         }
@@ -26,7 +26,7 @@ class StoredBacklogsTest {
 
     @ParameterizedTest
     @FieldSource("STORED")
-    void messages_arriveInOrder_andTheInboxKnowsItsIds(String release, Database kind) throws Exception {
+    void messages_arriveInOrder_andTheInboxKnowsItsIds(int release, Database kind) throws Exception {
         try (Backlog messages = new MessageBacklog(load(release, kind), Stalls.OFF)) {
             messages.finish();
         }
@@ -34,13 +34,13 @@ class StoredBacklogsTest {
 
     @ParameterizedTest
     @FieldSource("STORED")
-    void branches_end_withTheirResultsAndIdempotencyKeys(String release, Database kind) throws Exception {
+    void branches_end_withTheirResultsAndIdempotencyKeys(int release, Database kind) throws Exception {
         try (Backlog branches = new BranchBacklog(load(release, kind), Stalls.OFF)) {
             branches.finish();
         }
     }
 
-    private static DataSource load(String release, Database kind) throws Exception {
+    private static DataSource load(int release, Database kind) throws Exception {
         return SqlDump.load(kind, Released.data(release, kind.prefix() + "-backlogs.sql"));
     }
 }

@@ -44,7 +44,7 @@ final class StoredData {
     public static void main(String[] arguments) throws Exception {
         if (arguments.length == 0) {
             try (ChildJvm released = ChildJvm.startOn(
-                    Released.classPath(Released.LAST), StoredData.class, Path.of("target/stored-data.log"), "write")) {
+                    Released.classPath(), StoredData.class, Path.of("target/stored-data.log"), "write")) {
                 System.out.println("exit status " + released.waitFor(Duration.ofMinutes(15)));
             }
             return;

@@ -14,11 +14,11 @@ import org.junit.jupiter.params.provider.FieldSource;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("compatibility")
 class StoredIncidentsTest {
-    static final List<Arguments> STORED = Released.databasesSince(Released.FOURTH);
+    static final List<Arguments> STORED = Released.databasesSince(4);
 
     @ParameterizedTest
     @FieldSource("STORED")
-    void sagas_keepTheirStopsKeysAndCounts(String release, Database kind) throws Exception {
+    void sagas_keepTheirStopsKeysAndCounts(int release, Database kind) throws Exception {
         try (Incidents incidents = new SagaIncidents(load(release, kind), Stalls.OFF)) {
             incidents.finish();
         }
@@ -26,7 +26,7 @@ class StoredIncidentsTest {
 
     @ParameterizedTest
     @FieldSource("STORED")
-    void branches_keepTheirStopsKeysAndCounts(String release, Database kind) throws Exception {
+    void branches_keepTheirStopsKeysAndCounts(int release, Database kind) throws Exception {
         try (Incidents incidents = new BranchIncidents(load(release, kind), Stalls.OFF)) {
             incidents.finish();
         }
@@ -34,13 +34,13 @@ class StoredIncidentsTest {
 
     @ParameterizedTest
     @FieldSource("STORED")
-    void messages_keepTheirStopsAndCounts(String release, Database kind) throws Exception {
+    void messages_keepTheirStopsAndCounts(int release, Database kind) throws Exception {
         try (Incidents incidents = new MessageIncidents(load(release, kind), Stalls.OFF)) {
             incidents.finish();
         }
     }
 
-    private static DataSource load(String release, Database kind) throws Exception {
+    private static DataSource load(int release, Database kind) throws Exception {
         return SqlDump.load(kind, Released.data(release, kind.prefix() + "-incidents.sql"));
     }
 }

@@ -42,13 +42,13 @@ import org.redisson.api.RedissonClient;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("compatibility")
 class StoredKeysTest {
-    static final List<Arguments> STORED = Released.databasesSince(Released.SECOND);
+    static final List<Arguments> STORED = Released.databasesSince(2);
 
     private static final Duration LONG_ENOUGH = Duration.ofMinutes(1);
 
     @ParameterizedTest
     @FieldSource("io.coordkit.compatibility.Released#ALL")
-    void keysOnRedis_areUnderstood(String release) throws Exception {
+    void keysOnRedis_areUnderstood(int release) throws Exception {
         DataSource floor = SqlDump.load(Database.H2, Released.data(release, "redis-floor.sql"));
         try (RedisServer server = RedisServer.start()) {
             RedisKeys.load(server, Released.data(release, "redis.json"), LONG_ENOUGH);
@@ -73,7 +73,7 @@ class StoredKeysTest {
 
     @ParameterizedTest
     @FieldSource("io.coordkit.compatibility.Released#ALL")
-    void keysOnEtcd_areUnderstood(String release) throws Exception {
+    void keysOnEtcd_areUnderstood(int release) throws Exception {
         try (EtcdServer server = EtcdServer.start();
                 Client client = StoredData.client(server)) {
             long lease = EtcdKeys.load(client, Released.data(release, "etcd.txt"), LONG_ENOUGH);
@@ -96,7 +96,7 @@ class StoredKeysTest {
     /** Release 1 had no locks in databases. */
     @ParameterizedTest
     @FieldSource("STORED")
-    void rowsInDatabases_areUnderstood(String release, Database kind) throws Exception {
+    void rowsInDatabases_areUnderstood(int release, Database kind) throws Exception {
         DataSource database = SqlDump.load(kind, Released.data(release, kind.prefix() + "-locks.sql"));
         expireAt(database, Instant.now().plus(Duration.ofMinutes(10)));
         try (LockClient locks = SqlLocks.using(database);
@@ -118,7 +118,7 @@ class StoredKeysTest {
     }
 
     private static void assertContinues(
-            String release,
+            int release,
             String file,
             Executable expire,
             LockClient locks,
@@ -133,7 +133,8 @@ class StoredKeysTest {
         assertThat(locks.mutex(Shelf.LOCK).tryAcquire())
                 .as("held until its TTL ends")
                 .isEmpty();
-        if (Released.since(Released.EIGHTH).contains(release)) {
+        // An address belongs to a token. On etcd that is a revision, which the loaded keys do not keep.
+        if (release >= 8 && !file.startsWith("etcd")) {
             assertThat(Shelf.addressOfLeader(locks)).contains(Shelf.LEADER);
         }
         assertDoesNotThrow(expire);

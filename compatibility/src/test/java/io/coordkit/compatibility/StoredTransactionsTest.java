@@ -27,12 +27,12 @@ import org.junit.jupiter.params.provider.FieldSource;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("compatibility")
 class StoredTransactionsTest {
-    static final List<Arguments> STORED = Released.databasesSince(Released.SECOND);
+    static final List<Arguments> STORED = Released.databasesSince(2);
 
     @ParameterizedTest
-    @CsvSource({Released.FIRST + ", H2", Released.FIRST + ", MARIADB"})
+    @CsvSource({"1, H2", "1, MARIADB"})
     @FieldSource("STORED")
-    void transactionsInTables_areCompleted(String release, Database kind) throws Exception {
+    void transactionsInTables_areCompleted(int release, Database kind) throws Exception {
         DataSource database = SqlDump.load(kind, Released.data(release, kind.prefix() + ".sql"));
         assertCompletes(SqlTxnLog.using(database), database);
         assertIdsContinue(database);
@@ -40,7 +40,7 @@ class StoredTransactionsTest {
 
     @ParameterizedTest
     @FieldSource("io.coordkit.compatibility.Released#ALL")
-    void transactionsInFiles_areCompleted(String release, @TempDir Path directory) throws Exception {
+    void transactionsInFiles_areCompleted(int release, @TempDir Path directory) throws Exception {
         try (var segments = Files.list(Released.data(release, "log"))) {
             for (Path segment : segments.toList()) {
                 Files.copy(segment, directory.resolve(segment.getFileName()));

@@ -14,21 +14,21 @@ import org.junit.jupiter.params.provider.FieldSource;
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("compatibility")
 class StoredWaitsTest {
-    static final List<Arguments> STORED = Released.databasesSince(Released.FIFTH);
+    static final List<Arguments> STORED = Released.databasesSince(5);
 
     @ParameterizedTest
     @FieldSource("STORED")
-    void sagas_keepTheirWaitsAndSignals(String release, Database kind) throws Exception {
+    void sagas_keepTheirWaitsAndSignals(int release, Database kind) throws Exception {
         new WaitingSagas(load(release, kind)).finish();
     }
 
     @ParameterizedTest
     @FieldSource("STORED")
-    void messages_keepTheirHeaders(String release, Database kind) throws Exception {
+    void messages_keepTheirHeaders(int release, Database kind) throws Exception {
         WaitingMessages.finish(load(release, kind));
     }
 
-    private static DataSource load(String release, Database kind) throws Exception {
+    private static DataSource load(int release, Database kind) throws Exception {
         return SqlDump.load(kind, Released.data(release, kind.prefix() + "-waits.sql"));
     }
 }

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import org.jdbi.v3.core.Jdbi;
 import org.jspecify.annotations.Nullable;
 
-/** A service without a name that dies with unfinished transactions. It uses only the API of release 4. */
+/** A service without a name that dies with unfinished transactions. It uses only the API of the last release. */
 final class UnnamedShop {
     static final ParticipantType<String, Void> CARDS = ParticipantType.of("cards", Codec.text());
 
@@ -74,6 +74,7 @@ final class UnnamedShop {
                 .set("coordkit.two-phase.lease", "5s")
                 .set("coordkit.two-phase.schema", "xa")
                 .set("coordkit.two-phase.scan-every", "200ms")
+                .set("coordkit.two-phase.last-resource", "false")
                 .set("coordkit.two-phase.one-phase", "true")
                 .set("coordkit.two-phase.databases.books.jdbc-url", pool.getJdbcUrl())
                 .set("coordkit.two-phase.databases.more.jdbc-url", pool.getJdbcUrl())

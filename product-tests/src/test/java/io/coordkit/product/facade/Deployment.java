@@ -2,6 +2,7 @@ package io.coordkit.product.facade;
 
 import io.coordkit.product.facade.BankProcess.Command;
 import io.coordkit.product.facade.Finding.Check;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -31,15 +32,15 @@ final class Deployment implements AutoCloseable {
     Duration limit = Duration.ofSeconds(150);
 
     private final Mode mode;
-    private final Setup setup;
+    private final Path folder;
     private final List<Journal> journals = new ArrayList<>();
     private final List<Finding> findings = new ArrayList<>();
     private final List<Stage.Incident> incidents = new ArrayList<>();
 
-    Deployment(Stores stores, Mode mode, Setup setup, Random random) {
+    Deployment(Stores stores, Mode mode, Path folder, Random random) {
         this.stores = stores;
         this.mode = mode;
-        this.setup = setup;
+        this.folder = folder;
         this.random = random;
         this.database = mode.name().toLowerCase(Locale.ROOT);
         this.urls = List.of(stores.north.createDatabase(database), stores.south.createDatabase(database));
@@ -52,7 +53,7 @@ final class Deployment implements AutoCloseable {
 
     void startMachine() {
         String name = database + "-" + (journals.size() + 1);
-        Machine machine = new Machine(name, setup, mode, stores, urls, random.nextLong());
+        Machine machine = new Machine(name, folder, mode, stores, urls, random.nextLong());
         machines.add(machine);
         journals.add(machine.journal);
     }

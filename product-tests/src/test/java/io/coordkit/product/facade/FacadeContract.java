@@ -34,7 +34,7 @@ abstract class FacadeContract {
         long first = TestSize.seed(getClass());
         for (int i = 0; i < Integer.getInteger("coordkit.facade.rounds", 1); i++) {
             long seed = first + i;
-            rounds.add(Round.run(stack(), seed, Setup.named(stack().id() + "-" + seed)));
+            rounds.add(Round.run(stack(), seed, Round.emptyFolder(stack().id() + "-" + seed)));
         }
     }
 
@@ -75,8 +75,7 @@ abstract class FacadeContract {
     private static void rejectFindings(Round round, Stage stage, Predicate<Finding> isOfRule) {
         List<Finding> findings = stage.findings().stream().filter(isOfRule).toList();
         if (!findings.isEmpty()) {
-            fail("Seed " + round.seed + ", with logs in " + round.setup.folder() + ":\n"
-                    + Report.explain(stage, findings));
+            fail("Seed " + round.seed + ", with logs in " + round.folder + ":\n" + Report.explain(stage, findings));
         }
     }
 }

@@ -27,7 +27,7 @@ class FacadeSelfTest {
     @BeforeAll
     void plantMistakes() {
         try (Stores stores = new Stores(Stack.MARIADB_REDIS, true);
-                Deployment bank = new Deployment(stores, Mode.FENCED, Setup.named("planted"), new Random(1))) {
+                Deployment bank = new Deployment(stores, Mode.FENCED, Round.emptyFolder("planted"), new Random(1))) {
             assertThat(bank.worksAfter("its start")).isTrue();
             Stage before = bank.finish();
             assertThat(before.findings()).isEmpty();

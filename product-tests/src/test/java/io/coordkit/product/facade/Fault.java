@@ -13,7 +13,7 @@ import java.util.Random;
 import java.util.function.Consumer;
 
 /** What goes wrong while the bank works. */
-public enum Fault {
+enum Fault {
     KILL {
         @Override
         String cause(Deployment bank) {

@@ -8,8 +8,8 @@ import java.util.stream.Stream;
  *
  * @param transfers the number of the wrong transfer, and of the one with which it has collided; may be empty
  */
-public record Finding(Check check, String text, List<Long> transfers) {
-    public enum Check {
+record Finding(Check check, String text, List<Long> transfers) {
+    enum Check {
         BALANCES,
         OUTCOMES,
         UNIQUE_IDS,

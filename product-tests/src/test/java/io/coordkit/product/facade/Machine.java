@@ -25,21 +25,21 @@ final class Machine implements AutoCloseable {
     private final Path log;
 
     /** @param urls those of the databases north and south */
-    Machine(String name, Setup setup, Mode mode, Stores stores, List<String> urls, long seed) {
+    Machine(String name, Path folder, Mode mode, Stores stores, List<String> urls, long seed) {
         this.name = name;
-        this.journal = new Journal(setup.folder(), name);
-        this.log = setup.folder().resolve(name + ".log");
+        this.journal = new Journal(folder, name);
+        this.log = folder.resolve(name + ".log");
         String lockUri = stores.locks.stream()
                 .map(server -> proxyTo(server.port()))
                 .collect(joining(",", stores.stack.lockScheme + "://", ""));
         List<String> arguments =
-                new ArrayList<>(List.of(mode.name(), setup.folder().toString(), name, Long.toString(seed), lockUri));
+                new ArrayList<>(List.of(mode.name(), folder.toString(), name, Long.toString(seed), lockUri));
         for (String url : urls) {
             URI uri = URI.create(url.substring("jdbc:".length()));
             arguments.add(mode.adapt(url.replace(uri.getAuthority(), proxyTo(uri.getPort()))));
         }
         arguments.add(stores.stack.name());
-        this.process = ChildJvm.startOn(setup.classPath(), BankProcess.class, log, arguments.toArray(String[]::new));
+        this.process = ChildJvm.start(BankProcess.class, log, arguments.toArray(String[]::new));
     }
 
     private String proxyTo(int port) {

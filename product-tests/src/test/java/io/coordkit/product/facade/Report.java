@@ -33,7 +33,7 @@ final class Report {
 
     /** Writes {@code report.md} and {@code commits.svg} into the round's folder. */
     void write() {
-        Path folder = round.setup.folder();
+        Path folder = round.folder;
         String title = round.stack.title + ", seed " + round.seed;
         lines.addAll(List.of("### " + title, "", round.servers + missingDump(), ""));
         lines.add("| Stage | Transfers by | Committed | Aborted | Unknown | Only exceptions | Retries |");

@@ -1,52 +1,71 @@
 package io.coordkit.product.facade;
 
+import io.coordkit.testkit.Conformance;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 /**
  * One run of the bank on new servers: first naive and without faults, then with a fence and with faults. The seed
  * decides the faults, their order and their victims, but not the timing of threads.
  */
-public final class Round {
+final class Round {
     private static final int CALM_COMMITS = 600;
 
     final Stack stack;
     final long seed;
-    final Setup setup;
+    final Path folder;
     final String servers;
     final Stage calm;
     final Stage stormy;
 
-    /** Four seeds in a row combine both kinds of switchover with both databases. */
-    static Round run(Stack stack, long seed, Setup setup) {
-        return run(stack, seed, setup, Fault.plan(stack, Math.floorMod(seed, 4) < 2, random(seed)));
+    /** Returns an empty folder for the journals and logs of a round, beside the conformance results or in the module. */
+    static Path emptyFolder(String name) {
+        Path folder = Path.of(System.getProperty(Conformance.PROPERTY, "target/facade") + "-rounds", name)
+                .toAbsolutePath();
+        try (Stream<Path> old = Files.list(Files.createDirectories(folder))) {
+            for (Path file : old.toList()) {
+                Files.delete(file);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return folder;
     }
 
-    /** With an odd seed, north fails over and south switches over. With an even one, they change places. */
-    public static Round run(Stack stack, long seed, Setup setup, List<Fault> faults) {
+    /**
+     * With an odd seed, north fails over and south switches over. With an even one, they change places. Four seeds in a
+     * row combine both kinds of switchover with both databases.
+     */
+    static Round run(Stack stack, long seed, Path folder) {
+        List<Fault> faults = Fault.plan(stack, Math.floorMod(seed, 4) < 2, random(seed));
         try (Stores stores = new Stores(stack, seed % 2 != 0)) {
-            Round round = new Round(stores, seed, setup, faults);
+            Round round = new Round(stores, seed, folder, faults);
             new Report(round).write();
             return round;
         }
     }
 
-    private Round(Stores stores, long seed, Setup setup, List<Fault> faults) {
+    private Round(Stores stores, long seed, Path folder, List<Fault> faults) {
         this.stack = stores.stack;
         this.seed = seed;
-        this.setup = setup;
+        this.folder = folder;
         this.servers = stores.describe();
         Random random = random(seed);
-        try (Deployment bank = new Deployment(stores, Mode.NAIVE, setup, random)) {
+        try (Deployment bank = new Deployment(stores, Mode.NAIVE, folder, random)) {
             if (bank.worksAfter("its start")) {
                 bank.anyMachine().moveAwayFromSouth();
                 bank.await(() -> commits(bank) >= CALM_COMMITS); // a slow machine may reach fewer
             }
             calm = bank.finish();
         }
-        try (Deployment bank = new Deployment(stores, Mode.FENCED, setup, random)) {
+        try (Deployment bank = new Deployment(stores, Mode.FENCED, folder, random)) {
             boolean works = bank.worksAfter("its start");
             for (int i = 0; works && i < faults.size(); i++) {
                 Fault.sleep(Duration.ofMillis(random.nextInt(2_000)));
@@ -66,13 +85,5 @@ public final class Round {
         return bank.events().stream()
                 .filter(event -> event.action() == Event.Action.COMMITTED)
                 .count();
-    }
-
-    public List<Finding> findingsWithoutFaults() {
-        return calm.findings();
-    }
-
-    public List<Finding> findingsUnderFaults() {
-        return stormy.findings();
     }
 }

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.Map;
 
 /** A database and a lock store. */
-public enum Stack {
+enum Stack {
     MYSQL_REDIS("MySQL with Redis", "redis"),
     MYSQL_REDLOCK("MySQL with Redlock", "redlock"),
     MYSQL_ETCD("MySQL with etcd", "etcd"),

@@ -31,8 +31,8 @@ record QuickStart(String name, String dependencies, String program, String outpu
     /** The JDK's logger prints the time and the source of each entry on a line of its own. */
     private static final String INFO_LINES = "(?:(?:INFO: .*|.* [0-9]+:[0-9:]+.[AP]M .*)\n)*";
 
-    static List<QuickStart> of(String guide) throws IOException {
-        return BLOCKS.matcher(Files.readString(ROOT.resolve("docs/guides/" + guide)))
+    static List<QuickStart> of(Path guide) throws IOException {
+        return BLOCKS.matcher(Files.readString(guide))
                 .results()
                 .map(found -> new QuickStart(found.group(3), found.group(1), found.group(2), found.group(4)))
                 .toList();

@@ -6,31 +6,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.coordkit.testkit.internal.ReleasedJars;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TwoPhase;
-import java.io.File;
 import java.io.IOException;
 import java.sql.Connection;
-import java.util.List;
 import java.util.concurrent.Future;
-import java.util.stream.Collectors;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** A release without last-resource commit recovers and resolves the transactions of a coordinator that uses it. */
+/** The last release recovers and resolves the last-resource commits of a current coordinator. */
 @Tag("compatibility")
 class LastResourceBesideReleaseTest extends LastResourceKillTest {
-    private static final String RELEASE = "3f231660";
-    private static final List<String> MODULES = List.of("coord-api", "sql-client", "txn-core", "txn-2pc");
-
     private Child startRelease(String name) throws IOException {
-        // The released jars come first, so that they hide the classes of today.
-        String classPath = Stream.concat(
-                        MODULES.stream().map(module -> ReleasedJars.of(RELEASE).resolve(module + ".jar")),
-                        Stream.of(System.getProperty("java.class.path")))
-                .map(Object::toString)
-                .collect(Collectors.joining(File.pathSeparator));
+        String classPath = ReleasedJars.classPath("coord-api", "sql-client", "txn-core", "txn-2pc");
         Child released = start(classPath, name, shop.url());
-        released.awaitLine(RELEASE + "/txn-2pc.jar");
+        released.awaitLine("/txn-2pc.jar");
         return released;
     }
 

@@ -15,8 +15,6 @@ import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
 
 @Tag("slow")
 @Tag("extended")
@@ -76,9 +74,8 @@ class H2MixedReleasesTest extends MixedReleasesContract {
         }
     }
 
-    @ParameterizedTest
-    @FieldSource("io.coordkit.txn.core.ReleasedLogs#COMMITS")
-    void eachReleaseContinues_theFilesOfTheOther(String release) throws Exception {
-        assertShared(release, directory.resolve("files"));
+    @Test
+    void eachReleaseContinues_theFilesOfTheOther() throws Exception {
+        assertShared(directory.resolve("files"));
     }
 }

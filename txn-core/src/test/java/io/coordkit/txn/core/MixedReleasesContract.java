@@ -7,15 +7,13 @@ import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.spi.TxnProposal;
-import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.FieldSource;
+import org.junit.jupiter.api.Test;
 
-/** Processes of a release and of today on one table. */
+/** Processes of the last release and of today on one table. */
 @Tag("compatibility")
 abstract class MixedReleasesContract {
     static final Duration LONG = Duration.ofMinutes(10);
@@ -31,15 +29,14 @@ abstract class MixedReleasesContract {
         log.decide(new TxnProposal(gid, abort, log.now().plus(LONG), "gone/1", List.of()), FACTS);
     }
 
-    @ParameterizedTest
-    @FieldSource("io.coordkit.txn.core.ReleasedLogs#COMMITS")
-    void eachReleaseReadsFinishesAndClaims_whatTheOtherWrote(String release) throws Exception {
-        assertShared(release, database());
+    @Test
+    void eachReleaseReadsFinishesAndClaims_whatTheOtherWrote() throws Exception {
+        assertShared(database());
     }
 
     /** @param store an empty database or directory */
-    final void assertShared(String release, Object store) throws IOException {
-        try (ReleasedLogs released = new ReleasedLogs(release)) {
+    final void assertShared(Object store) {
+        try (ReleasedLogs released = new ReleasedLogs()) {
             assertTakeTurns(released, store);
         }
     }

@@ -44,7 +44,7 @@ import java.util.stream.Stream;
  * The seed does not fix the timing of threads. Uses only classes that release 3 has.
  */
 final class RepeatedRuns implements AutoCloseable {
-    static final String WRONG_EFFECTS = "the effects differ from the committed branches";
+    private static final String WRONG_EFFECTS = "the effects differ from the committed branches";
     private static final String GID = "order";
     private static final Duration MAX_WAIT = Duration.ofSeconds(60);
     private static final CrashPoint UNDECIDED = new CrashPoint("TxnLog.decide", Moment.NOT_SENT, Victim.COORDINATOR);

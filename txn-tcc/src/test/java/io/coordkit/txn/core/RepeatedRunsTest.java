@@ -1,26 +1,17 @@
 package io.coordkit.txn.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.Crowd;
 import io.coordkit.testkit.TestSize;
-import io.coordkit.testkit.internal.ReleasedJars;
-import java.io.File;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A gid that runs again on another path ends with exactly the effects of its committed run, wherever something dies.
@@ -57,41 +48,5 @@ class RepeatedRunsTest {
                     return reached == times;
                 })
                 .toList();
-    }
-
-    @Test
-    @Tag("soak")
-    void theThirdReleaseFails(@TempDir Path directory) throws Exception {
-        String classPath = Stream.of("coord-api", "sql-client", "txn-core", "txn-tcc")
-                .map(module -> ReleasedJars.of("e350e18e").resolve(module + ".jar") + File.pathSeparator)
-                .collect(Collectors.joining("", "", System.getProperty("java.class.path")));
-        Path output = directory.resolve("output");
-
-        try (ChildJvm released = ChildJvm.startOn(classPath, UntilWrong.class, output)) {
-            assertThat(released.waitFor(Duration.ofMinutes(12))).isPresent();
-        }
-
-        String printed = Files.readString(output);
-        assertThat(printed).contains(RepeatedRuns.WRONG_EFFECTS);
-        System.out.println(printed.substring(printed.indexOf(RepeatedRuns.WRONG_EFFECTS)));
-    }
-
-    /** Ends at the first wrong effect. Transactions that never finish do not count. */
-    static final class UntilWrong {
-        public static void main(String[] arguments) throws Exception {
-            Crowd.share(
-                    plays(1, 1).stream()
-                            .<Callable<Boolean>>map(play -> () -> {
-                                String failure = String.valueOf(catchThrowable(play::call));
-                                if (failure.contains(RepeatedRuns.WRONG_EFFECTS)) {
-                                    System.out.println(failure);
-                                    Runtime.getRuntime().halt(0);
-                                }
-                                return true;
-                            })
-                            .toList(),
-                    AT_ONCE,
-                    Duration.ofMinutes(10));
-        }
     }
 }
