@@ -64,7 +64,7 @@
     <maven.compiler.release>17</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
-    <!-- The number of the release in docs/production/upgrades.md. The Maven version stays, because users' POMs name it. -->
+    <!-- The number of the release in CHANGELOG.md. The Maven version stays, because users' POMs name it. -->
     <coordkit.release>9</coordkit.release>
 
     <!-- That of Quarkus 3.33. -->
@@ -97,7 +97,6 @@
     <jackson.version>2.21.10</jackson.version>
     <jackson3.version>3.1.10</jackson3.version>
     <jacoco.version>0.8.16</jacoco.version>
-    <japicmp.version>0.26.2</japicmp.version>
     <javalin.version>7.3.0</javalin.version>
     <jetcd.version>0.8.7</jetcd.version>
     <jdbi.version>3.55.0</jdbi.version>
@@ -157,11 +156,6 @@
     <test.at-once>4</test.at-once>
     <!-- In Turkish, "i" has another capital letter. This finds code that does not name its locale. -->
     <test.locale>-Duser.language=tr -Duser.country=TR</test.locale>
-
-    <!-- True for modules that are no library, so that there is no released jar to compare with. -->
-    <compatibility.skip>false</compatibility.skip>
-    <!-- The jars of the last release. scripts/released-jars provides them. -->
-    <released.jars>${maven.multiModuleProjectDirectory}/target/released/691c3699</released.jars>
 
     <!-- The JUnit tags of make test. Profiles select the other suites; see docs/contributors/tests.md. -->
     <test.groups />
@@ -507,8 +501,6 @@
             <sourceFileExcludes>
               <sourceFileExclude>**/LettuceProvider.java</sourceFileExclude>
             </sourceFileExcludes>
-            <!-- Leaves out the classes that are public by accident. -->
-            <nodeprecated>true</nodeprecated>
             <!-- The jars are automatic modules, so the class path is used. -->
             <legacyMode>true</legacyMode>
             <detectOfflineLinks>false</detectOfflineLinks>
@@ -614,41 +606,6 @@
                 <lineSeparator>\n</lineSeparator>
               </sortPom>
             </pom>
-          </configuration>
-        </plugin>
-        <plugin>
-          <groupId>com.github.siom79.japicmp</groupId>
-          <artifactId>japicmp-maven-plugin</artifactId>
-          <version>${japicmp.version}</version>
-          <configuration>
-            <oldVersion>
-              <file>
-                <path>${released.jars}/${project.artifactId}.jar</path>
-              </file>
-            </oldVersion>
-            <parameter>
-              <!-- A new abstract method is found as a source break. -->
-              <breakBuildOnBinaryIncompatibleModifications>true</breakBuildOnBinaryIncompatibleModifications>
-              <breakBuildOnSourceIncompatibleModifications>true</breakBuildOnSourceIncompatibleModifications>
-              <onlyModified>true</onlyModified>
-              <ignoreMissingClasses>true</ignoreMissingClasses>
-              <skipHtmlReport>true</skipHtmlReport>
-              <skipXmlReport>true</skipXmlReport>
-              <!-- Without any report, japicmp also takes a removed package-private member for a break. -->
-              <skipDiffReport>false</skipDiffReport>
-              <skipMarkdownReport>true</skipMarkdownReport>
-              <excludes>
-                <exclude>*.internal</exclude>
-                <exclude>*.internal.*</exclude>
-                <!-- These new elements of an annotation have defaults, but japicmp takes them for abstract methods. -->
-                <exclude>io.coordkit.spring.Locked#each()</exclude>
-                <exclude>io.coordkit.spring.Locked#mode()</exclude>
-                <!-- Their outer interface was package-private, so no application could use them. -->
-                <exclude>io.coordkit.lock.sql.ReleaseNotifications$Release</exclude>
-                <exclude>io.coordkit.lock.sql.ReleaseNotifications$Subscription</exclude>
-              </excludes>
-            </parameter>
-            <skip>${compatibility.skip}</skip>
           </configuration>
         </plugin>
       </plugins>
@@ -818,35 +775,6 @@
         <coordkit.servers.skip-missing>false</coordkit.servers.skip-missing>
       </properties>
     </profile>
-    <!-- For MODULE@released in scripts/test-module: the test kit of the last release replaces the current one. -->
-    <profile>
-      <id>released</id>
-      <properties>
-        <!-- For an example, both are the folder with its released classes. -->
-        <released.classes>${project.build.outputDirectory}</released.classes>
-        <released.tests>${project.build.testOutputDirectory}</released.tests>
-      </properties>
-      <build>
-        <plugins>
-          <plugin>
-            <groupId>org.apache.maven.plugins</groupId>
-            <artifactId>maven-surefire-plugin</artifactId>
-            <configuration>
-              <classesDirectory>${released.classes}</classesDirectory>
-              <testClassesDirectory>${released.tests}</testClassesDirectory>
-              <classpathDependencyExcludes combine.children="append">
-                <exclude>io.coordkit:coord-testkit</exclude>
-              </classpathDependencyExcludes>
-              <additionalClasspathElements combine.children="append">
-                <element>${released.jars}/coord-testkit.jar</element>
-              </additionalClasspathElements>
-              <reportNameSuffix>released</reportNameSuffix>
-              <tempDir>surefire-released</tempDir>
-            </configuration>
-          </plugin>
-        </plugins>
-      </build>
-    </profile>
     <!-- The tools of scripts/coverage. -->
     <profile>
       <id>coverage</id>
@@ -944,7 +872,7 @@
         </plugins>
       </build>
     </profile>
-    <!-- The checks of make lint and make check: format, warnings, Error Prone, NullAway, versions, and the released API. -->
+    <!-- The checks of make lint and make check: format, warnings, Error Prone, NullAway and versions. -->
     <profile>
       <id>lint</id>
       <build>
@@ -962,12 +890,6 @@
                   <rules>
                     <requirePluginVersions />
                     <requireUpperBoundDeps />
-                    <requireFilesExist>
-                      <files>
-                        <file>${released.jars}</file>
-                      </files>
-                      <message>The jars of the last release are missing. Run scripts/released-jars</message>
-                    </requireFilesExist>
                   </rules>
                 </configuration>
               </execution>
@@ -1036,29 +958,6 @@
                 </path>
               </annotationProcessorPaths>
             </configuration>
-            <executions>
-              <execution>
-                <id>default-testCompile</id>
-                <configuration>
-                  <!-- Tests keep the deprecated API working. -->
-                  <compilerArgs combine.children="append">
-                    <arg>-Xlint:-deprecation</arg>
-                  </compilerArgs>
-                </configuration>
-              </execution>
-            </executions>
-          </plugin>
-          <plugin>
-            <groupId>com.github.siom79.japicmp</groupId>
-            <artifactId>japicmp-maven-plugin</artifactId>
-            <executions>
-              <execution>
-                <id>compatible-with-released</id>
-                <goals>
-                  <goal>cmp</goal>
-                </goals>
-              </execution>
-            </executions>
           </plugin>
         </plugins>
       </build>

@@ -14,7 +14,6 @@
   <description>Benchmarks of Coordkit and comparable libraries</description>
 
   <properties>
-    <compatibility.skip>true</compatibility.skip>
     <module.name>io.coordkit.benchmarks</module.name>
     <!-- That of Spring Data Redis. -->
     <lettuce.version>7.9.0.RELEASE</lettuce.version>

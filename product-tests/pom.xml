@@ -14,7 +14,6 @@
   <description>Tests that need several modules together, and checks of the structure of all modules</description>
 
   <properties>
-    <compatibility.skip>true</compatibility.skip>
     <!-- With a name below testkit, a released jar does not take these tests for a module of another release. -->
     <module.name>io.coordkit.testkit.product</module.name>
   </properties>

@@ -14,7 +14,6 @@
   <description>The sample: an order service and an inventory service with separate databases, and a ledger that must balance</description>
 
   <properties>
-    <compatibility.skip>true</compatibility.skip>
     <!-- Not in the parent's dependencyManagement, where it would replace the version of Spring Boot. -->
     <logback.version>1.6.10</logback.version>
     <module.name>io.coordkit.samples</module.name>

@@ -15,7 +15,6 @@
   <description>Runs the recipes of docs/guides/coming-from.md against the libraries that they replace</description>
 
   <properties>
-    <compatibility.skip>true</compatibility.skip>
     <!-- The other libraries ask for different versions of their dependencies, as they do in applications. -->
     <enforcer.skip>true</enforcer.skip>
     <!-- Spring Data Redis needs Lettuce 7. -->

@@ -15,7 +15,6 @@
   <description>Messages from an outbox through Kafka to an inbox</description>
 
   <properties>
-    <compatibility.skip>true</compatibility.skip>
     <module.name>io.coordkit.examples.kafka</module.name>
     <!-- Spring Boot chooses the versions, as in applications. Some are older than those of other modules. -->
     <enforcer.skip>true</enforcer.skip>

@@ -15,7 +15,6 @@
   <description>A box office with a lock, ids, a transaction on entities, a saga and a message</description>
 
   <properties>
-    <compatibility.skip>true</compatibility.skip>
     <module.name>io.coordkit.examples.quarkus</module.name>
     <!-- Quarkus chooses the versions, as in applications. Some are older than those of other modules. -->
     <enforcer.skip>true</enforcer.skip>

@@ -15,7 +15,6 @@
   <description>A shop and a warehouse that share transactions over HTTP</description>
 
   <properties>
-    <compatibility.skip>true</compatibility.skip>
     <module.name>io.coordkit.examples.spring</module.name>
     <!-- Spring Boot chooses the versions, as in applications. Some are older than those of other modules. -->
     <enforcer.skip>true</enforcer.skip>
