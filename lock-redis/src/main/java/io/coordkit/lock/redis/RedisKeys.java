@@ -1,6 +1,5 @@
 package io.coordkit.lock.redis;
 
-import io.coordkit.redis.internal.ArrivalOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.stream.Stream;
@@ -10,8 +9,9 @@ import java.util.zip.CRC32;
  * The names of keys and channels in Redis, version 1. All processes that use the same Redis must use the same names,
  * whatever their version of Coordkit.
  *
- * <p>In the table, a <em>candidate</em> is a lock request. Its ID is {@code CLIENT:N+}, or {@code CLIENT:N} in
- * releases 1 to 7, which read only its first part. {@code CLIENT} is a name from {@link io.coordkit.lock.spi.ClientNames}.
+ * <p>In the table, a <em>candidate</em> is a lock request. Its ID is {@code CLIENT:N+}, where {@code CLIENT} is a name
+ * from {@link io.coordkit.lock.spi.ClientNames}. Stored IDs of releases 1 to 7 lack the {@code +}. New IDs need it,
+ * because a waiter of release 8 asks Redis three times a second if it finds an ID without it in the queue.
  * A <em>grant</em> is the number that a candidate gets when it acquires the lock.
  * The names of locks are divided into at most 256 <em>buckets</em>.
  *
@@ -24,7 +24,7 @@ import java.util.zip.CRC32;
  * <tr><td>{@code ck:{b}:q:NAME}</td><td>the candidates that wait for this mutex. A sorted set, whose score is the
  * server time in ms after which a candidate counts as dead. The key expires with its last entry</td></tr>
  * <tr><td>{@code ck:{b}:a:NAME}</td><td>the first of these candidates, sorted by arrival. It exists only if their
- * expiries may have another order. Releases 1 to 7 do not use this key, so it may list some that no longer wait</td></tr>
+ * expiries may have another order. It may list some that no longer wait</td></tr>
  * <tr><td>{@code ck:{b}:p:NAME}</td><td>all candidates of a read-write lock, sorted by arrival. A forced release
  * renames a holder to {@code !CANDIDATE} in this set and the next two</td></tr>
  * <tr><td>{@code ck:{b}:d:NAME}</td><td>the same candidates, sorted by the server time in ms after which each counts as
@@ -49,6 +49,9 @@ import java.util.zip.CRC32;
 final class RedisKeys {
     /** A pattern that matches all keys and channels. */
     static final String ALL = "ck:*";
+
+    /** A pattern that matches the {@link #arrivals} of all locks. */
+    static final String ALL_ARRIVALS = "ck:{*}:a:*";
 
     static final String CHANNEL_PREFIX = "ck:w:";
 
@@ -93,11 +96,6 @@ final class RedisKeys {
 
     String arrivals() {
         return bucketPrefix + "a:" + name;
-    }
-
-    /** See {@link ArrivalOrder#run}. */
-    String order(boolean byArrival) {
-        return byArrival ? arrivals() : queue();
     }
 
     /** The five keys of a read-write lock, in the order that the Lua scripts expect. */

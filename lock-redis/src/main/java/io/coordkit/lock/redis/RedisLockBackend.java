@@ -31,6 +31,7 @@ import java.util.function.Supplier;
 final class RedisLockBackend implements LockBackend {
     private static final int MAX_SKIPPED = 1000;
     private static final int MAX_SKIPPED_UNSURE = 8;
+    private static final ArrivalOrder ARRIVALS = new ArrivalOrder(RedisKeys.ALL, RedisKeys.ALL_ARRIVALS);
     private static final Map<LockGuarantee, String> PROMISED = Map.of(
             LockGuarantee.FENCED,
             "after a failover, if the new primary's clock lags by less than the failover took",
@@ -53,7 +54,6 @@ final class RedisLockBackend implements LockBackend {
     private final RedisWakeups wakeups;
     private final RedisReleases releases;
     private final RedisHandOvers handOvers = new RedisHandOvers();
-    private final ArrivalOrder arrivals = new ArrivalOrder(RedisKeys.ALL);
     private final RedisRenewals renewals = new RedisRenewals(this);
     private final RedisReadWriteLocks readWrite;
     private final Executor scans = Threads.ofOpener().perTask("coordkit-redis-scan");
@@ -116,7 +116,7 @@ final class RedisLockBackend implements LockBackend {
         return new RedisMutexRequest(this, name, ttl, wake);
     }
 
-    /** The last character tells {@code arrivals.lua} that this is no waiter of an older release. */
+    /** See {@link RedisKeys} for the last character. */
     String nextCandidate() {
         return client + ":" + candidates.incrementAndGet() + "+";
     }
@@ -143,12 +143,8 @@ final class RedisLockBackend implements LockBackend {
     }
 
     CompletionStage<Result> request(RedisKeys keys, List<String> arguments) {
-        return handOvers.after(
-                keys.lock(),
-                () -> arrivals.run(byArrival -> acks.run(
-                        request,
-                        List.of(keys.lock(), keys.highWater(), keys.queue(), keys.order(byArrival)),
-                        arguments)));
+        List<String> all = List.of(keys.lock(), keys.highWater(), keys.queue(), keys.arrivals());
+        return handOvers.after(keys.lock(), () -> ARRIVALS.explainRefusal(redis, acks.run(request, all, arguments)));
     }
 
     /**
@@ -181,10 +177,6 @@ final class RedisLockBackend implements LockBackend {
     }
 
     private CompletionStage<List<Object>> abandon(List<RedisReleases.Release> batch) {
-        return arrivals.run(byArrival -> abandon(batch, byArrival));
-    }
-
-    private CompletionStage<List<Object>> abandon(List<RedisReleases.Release> batch, boolean byArrival) {
         List<String> keys = new ArrayList<>();
         List<String> arguments = new ArrayList<>();
         arguments.add(wakeups.channelPrefix(batch.get(0).keys()));
@@ -192,13 +184,13 @@ final class RedisLockBackend implements LockBackend {
         for (RedisReleases.Release release : batch) {
             keys.add(release.keys().lock());
             keys.add(release.keys().queue());
-            keys.add(release.keys().order(byArrival));
+            keys.add(release.keys().arrivals());
             arguments.add(release.candidate());
             arguments.add(release.maybeQueued() ? "1" : "0");
             arguments.add(release.knewGrant() ? "1" : "0");
         }
         keys.add(batch.get(0).keys().highWater());
-        return run(abandon, keys, arguments).thenApply(wakeups::checkRights);
+        return ARRIVALS.explainRefusal(redis, run(abandon, keys, arguments)).thenApply(wakeups::checkRights);
     }
 
     /** Requests that wait for replicas have their own connection, and could overtake a release. */

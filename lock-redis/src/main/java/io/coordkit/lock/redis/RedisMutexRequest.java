@@ -1,7 +1,10 @@
 package io.coordkit.lock.redis;
 
+import io.coordkit.ConfigurationException;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Renewal;
+import io.coordkit.redis.internal.AcknowledgedCalls.Result;
+import io.coordkit.redis.internal.RedisFailure;
 import io.coordkit.redis.internal.RedisScript;
 import java.time.Duration;
 import java.util.List;
@@ -19,17 +22,11 @@ import java.util.concurrent.atomic.AtomicLong;
  * Therefore the lock is given only for the time until the waiter's entry in the queue would have expired. Dead waiters
  * delay the others by at most one TTL in total. If replicas must acknowledge grants, the message only wakes the waiter,
  * whose next call confirms the grant.
- *
- * <p>Releases 1 to 7 pass the mutex to the waiter whose entry expires first. So their waiters with a short lease could
- * overtake this request for ever. If the request meets such a waiter, it keeps its entry only for {@link #SHORT_STAY} at a
- * time.
  */
 final class RedisMutexRequest extends RedisRequest {
-    private static final Duration SHORT_STAY = Duration.ofSeconds(1);
-
     private volatile boolean maybeQueued;
-    /** Whether the request uses {@link #SHORT_STAY}. A late copy of a call can then shorten its entry at any time. */
-    private volatile boolean staysShortly;
+    /** Whether the user may not use a key of this lock. Redis would then refuse the release too. */
+    private volatile boolean forbidden;
     /** The number of the latest call of {@link #keepFor}. */
     private final AtomicLong leaseCalls = new AtomicLong();
 
@@ -82,7 +79,6 @@ final class RedisMutexRequest extends RedisRequest {
         Duration left = Duration.ofNanos(queuedUntil - System.nanoTime());
         // The remaining time must be long enough for a renewal, even if Redis is unavailable for a moment.
         if (grant > holdersGrant
-                && !staysShortly
                 && left.compareTo(ttl().dividedBy(2)) > 0
                 && !backend.acks().areRequired()) {
             backend.wakeups().remove(this);
@@ -102,9 +98,10 @@ final class RedisMutexRequest extends RedisRequest {
         maybeQueued |= waits;
         safeUntil = OptionalLong.empty();
         long sentAt = System.nanoTime();
-        String stay = Long.toString(waits ? stay().toMillis() : 0);
+        String stay = Long.toString(waits ? ttl().toMillis() : 0);
         return runRequest(
-                () -> backend.request(keys(), List.of(id(), Long.toString(ttl().toMillis()), wasQueued, stay)),
+                () -> backend.request(keys(), List.of(id(), Long.toString(ttl().toMillis()), wasQueued, stay))
+                        .exceptionallyCompose(this::failed),
                 reply -> {
                     behindOthers = reply.size() > 2 && number(reply, 4) == 1;
                     if (behindOthers) {
@@ -115,23 +112,21 @@ final class RedisMutexRequest extends RedisRequest {
                         // One per cent less, because the server's clock may run faster than this machine's.
                         queuedUntil =
                                 sentAt + Duration.ofMillis(number(reply, 3)).toNanos() / 100 * 99;
-                        if (number(reply, 5) == 1 && stay().compareTo(SHORT_STAY) > 0) {
-                            staysShortly = true;
-                            wake();
-                        }
                     }
                     return answer(reply);
                 });
     }
 
-    @Override
-    long grantOfOwnHolder(List<Object> reply) {
-        return reply.size() > 2 && number(reply, 4) == 0 ? number(reply, 2) : 0;
+    /** Ends the wait at once if the user lacks the right to a key, because every retry would fail too. */
+    private CompletionStage<Result> failed(Throwable failure) {
+        String reason = RedisFailure.reason(failure);
+        forbidden = RedisFailure.isRefusedKey(reason);
+        return CompletableFuture.failedStage(forbidden ? new ConfigurationException(reason, failure) : failure);
     }
 
     @Override
-    Duration stay() {
-        return staysShortly ? SHORT_STAY : ttl();
+    long grantOfOwnHolder(List<Object> reply) {
+        return reply.size() > 2 && number(reply, 4) == 0 ? number(reply, 2) : 0;
     }
 
     /** If this client is the holder, it may have begun to release the lock. */
@@ -171,6 +166,9 @@ final class RedisMutexRequest extends RedisRequest {
     @Override
     public CompletionStage<Void> abandon() {
         backend.wakeups().remove(this);
+        if (forbidden) { // its release would also fail the others that are sent in the same call
+            return CompletableFuture.completedStage(null);
+        }
         CompletionStage<Void> release = backend.release(keys(), id(), maybeQueued, isGranted());
         if (isGranted() && contended) {
             backend.handOvers().add(keys().lock(), release);

@@ -64,11 +64,6 @@ abstract class RedisRequest implements Candidacy {
         return ttl;
     }
 
-    /** How long this request stays in the queue without a further call. */
-    Duration stay() {
-        return ttl;
-    }
-
     final void wake() {
         wake.run();
     }
@@ -140,7 +135,7 @@ abstract class RedisRequest implements Candidacy {
      * {@code {0, ms}}, the time until the lock's holder or the request ahead counts as dead.
      *
      * <p>Messages that wake a waiter can be lost, so a waiting request asks again after that time. It asks at least
-     * every third of its {@link #stay}, because its entry in the queue expires otherwise.
+     * every third of its TTL, because its entry in the queue expires otherwise.
      */
     final Answer answer(List<Object> reply) {
         long number = Long.parseLong(String.valueOf(reply.get(1)));
@@ -149,7 +144,7 @@ abstract class RedisRequest implements Candidacy {
             return granted(number, ttl);
         }
         grant = 0;
-        Duration often = backend.wakeups().subscribe(keys, stay().dividedBy(3));
+        Duration often = backend.wakeups().subscribe(keys, ttl.dividedBy(3));
         Duration left = Duration.ofMillis(number + 1);
         return new Answer.Pending(number < 0 || left.compareTo(often) > 0 ? often : left);
     }

@@ -5,8 +5,8 @@
 -- ARGV  1 candidate, 2 TTL in ms, 3 '1' if the candidate may be in the queue, 4 how long it waits in ms before it
 --       counts as dead, or 0 if it does not wait
 -- Returns {1, grant} if the candidate has the lock, else {0, remaining TTL of the holder in ms}. A candidate that waits
---         also gets the holder's grant, the time in ms for which it stays in the queue, 1 if the holder belongs to
---         another client, and 1 if it is outrun; see enqueue
+--         also gets the holder's grant, the time in ms for which it stays in the queue, and 1 if the holder belongs
+--         to another client
 local held = redis.call('GET', KEYS[1])
 if held then
   local space = string.find(held, ' ', 1, true)
@@ -23,10 +23,10 @@ if held then
     return {0, left}
   end
   local is_usual = ARGV[3] ~= '1' and left >= stay / 2
-  local queued, outrun = enqueue(KEYS[3], KEYS[4], ARGV[1], stay, is_usual, redis.call('TIME'))
+  local queued = enqueue(KEYS[3], KEYS[4], ARGV[1], stay, is_usual, redis.call('TIME'))
   local client = string.match(ARGV[1], '^[^:]+:')
   local is_others = string.find(held, client, 1, true) and 0 or 1
-  return {0, left, string.match(held, '^%S+ (%d+)'), queued, is_others, outrun and 1 or 0}
+  return {0, left, string.match(held, '^%S+ (%d+)'), queued, is_others}
 end
 
 local grant = next_grant(redis.call('TIME'), KEYS[2])

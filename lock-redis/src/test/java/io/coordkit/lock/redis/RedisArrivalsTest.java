@@ -20,7 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-/** The order of a mutex's waiters, also beside older releases, which change only the set of expiries. */
+/** The order of a mutex's waiters, also if the set of arrivals differs from the set of expiries. */
 class RedisArrivalsTest {
     private static final Duration TTL = ofMinutes(10);
     private static final Duration MAX_WAIT = ofSeconds(60);
@@ -63,21 +63,22 @@ class RedisArrivalsTest {
     }
 
     @Test
-    void waiterOfAnOlderRelease_getsItsPositionWhenItIsFirstSeen() throws Exception {
+    void waiterMissingFromTheArrivals_getsItsPositionWhenItIsFirstSeen() throws Exception {
         RedisRequest first = waiter(TTL);
-        RedisRequest older = olderWaiter(TTL);
+        RedisRequest missing = waiterOnlyInTheQueue(TTL);
         RedisRequest third = waiter(TTL.dividedBy(2));
 
-        assertServed(first, older, third);
+        assertServed(first, missing, third);
     }
 
     @Test
-    void waiterThatAnOlderReleaseHasRemoved_getsNothing_andHidesNoOtherWaiter() throws Exception {
+    void waiterThatIsOnlyInTheArrivals_getsNothing_andHidesNoOtherWaiter() throws Exception {
         RedisRequest removed = waiter(TTL);
-        RedisRequest older = olderWaiter(TTL);
+        get(removed.request()); // puts it into the arrivals
+        RedisRequest missing = waiterOnlyInTheQueue(TTL);
         server.command("ZREM", keys.queue(), removed.id());
 
-        assertServed(older);
+        assertServed(missing);
     }
 
     @Test
@@ -93,36 +94,12 @@ class RedisArrivalsTest {
         assertServed(first, second, shorter, last);
     }
 
+    /** Release 8 shortens the entries of its own waiters if it finds another kind of ID in the queue. */
     @Test
-    void waiterBehindShortLeasesOfThisRelease_keepsItsWholeEntry() throws Exception {
-        waiter(TTL.dividedBy(10));
-        RedisRequest plain = waiter(TTL);
+    void storedId_endsWithAPlus() throws Exception {
+        waiter(TTL);
 
-        get(plain.request());
-
-        assertThat(plain.stay()).isEqualTo(TTL);
-    }
-
-    @Test
-    void waiterBehindShortLeasesOfAnOlderRelease_comesFirstByExpiry_andConfirmsItsGrant() throws Exception {
-        RedisRequest removed = waiter(TTL);
-        get(removed.request());
-        long soon = Long.parseLong(server.command("ZSCORE", keys.queue(), removed.id()))
-                - ofMinutes(8).toMillis();
-        server.command("ZADD", keys.queue(), Long.toString(soon), "older:1");
-        server.command("ZREM", keys.queue(), removed.id()); // both sets have the same size
-        server.command("PEXPIRE", keys.lock(), Long.toString(ofMinutes(2).toMillis()));
-        CompletableFuture<Boolean> woken = new CompletableFuture<>();
-        RedisMutexRequest plain = (RedisMutexRequest) backend.stand(name, TTL, () -> woken.complete(true));
-        get(plain.request());
-        get(woken);
-
-        assertThat(((Answer.Pending) get(plain.request())).retryAfter()).isLessThan(ofSeconds(1));
-        assertThat(server.command("ZRANGE", keys.queue(), "0", "0")).isEqualTo(plain.id());
-
-        // Its entry may be shorter than this client knows, so a message is no proof.
-        plain.given((1L << 53) - 1);
-        assertThat(get(plain.request())).isInstanceOf(Answer.Pending.class);
+        assertThat(server.command("ZRANGE", keys.queue(), "0", "-1")).endsWith("+");
     }
 
     private RedisRequest waiter(Duration ttl) throws Exception {
@@ -131,7 +108,7 @@ class RedisArrivalsTest {
         return request;
     }
 
-    private RedisRequest olderWaiter(Duration ttl) throws Exception {
+    private RedisRequest waiterOnlyInTheQueue(Duration ttl) throws Exception {
         RedisRequest request = waiter(ttl);
         server.command("ZREM", keys.arrivals(), request.id());
         return request;

@@ -28,6 +28,7 @@ sealed interface ProposalOutcome {
      * So few nodes can vote that a quorum is impossible.
      *
      * @param why the reason of each node that cannot vote
+     * @param forbidden whether one of these nodes denies the user a key of the lock
      */
-    record NoQuorum(String why) implements ProposalOutcome {}
+    record NoQuorum(String why, boolean forbidden) implements ProposalOutcome {}
 }

@@ -1,5 +1,6 @@
 package io.coordkit.lock.redlock;
 
+import io.coordkit.redis.internal.RedisFailure;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
@@ -52,6 +53,7 @@ final class ProposalVotes {
         int free = 0;
         int out = 0;
         long highWater = 0;
+        boolean forbidden = false;
         List<String> absent = new ArrayList<>();
         Map<String, List<NodeAnswer.Taken>> taken = new HashMap<>();
         for (int i = 0; i < answers.length; i++) {
@@ -67,14 +69,16 @@ final class ProposalVotes {
                 taken.computeIfAbsent(by.holder(), holder -> new ArrayList<>()).add(by);
             } else if (answer instanceof NodeAnswer.Absent one) {
                 absent.add(nodes.get(i) + ": " + one.why());
+                forbidden |= RedisFailure.isRefusedKey(one.why());
             }
         }
         if (votes >= quorum) {
             return Optional.of(new ProposalOutcome.Won());
         }
         if (absent.size() > answers.length - quorum) {
-            return Optional.of(new ProposalOutcome.NoQuorum("fewer than " + quorum + " of " + answers.length
-                    + " nodes can vote: " + String.join("; ", absent)));
+            return Optional.of(new ProposalOutcome.NoQuorum(
+                    "fewer than " + quorum + " of " + answers.length + " nodes can vote: " + String.join("; ", absent),
+                    forbidden));
         }
         for (List<NodeAnswer.Taken> votesOfOne : taken.values()) {
             if (votesOfOne.size() >= quorum) {

@@ -1,6 +1,5 @@
 package io.coordkit.lock.redlock;
 
-import io.coordkit.redis.internal.ArrivalOrder;
 import java.nio.charset.StandardCharsets;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -26,8 +25,8 @@ import java.util.zip.CRC32;
  * release turns the vote into {@code !VOTE REASON}. The key expires with the lock's TTL or lease</td></tr>
  * <tr><td>{@code ckr:b:q:NAME}</td><td>the candidates that wait for the lock. A sorted set, whose score is the server
  * time in ms after which a candidate counts as dead. The key expires with its last entry</td></tr>
- * <tr><td>{@code ckr:b:a:NAME}</td><td>the same candidates, sorted by arrival. Releases 1 to 7 do not use this key, so it
- * may lack their candidates, or list some that no longer wait</td></tr>
+ * <tr><td>{@code ckr:b:a:NAME}</td><td>the same candidates, sorted by arrival. It may lack some of them, or list
+ * some that no longer wait</td></tr>
  * <tr><td>{@code ckr:b:h}</td><td>the highest value in the bucket for which the node has voted. This key never
  * expires</td></tr>
  * <tr><td>{@code ckr:w:CLIENT}</td><td>the channel that wakes the candidates of a client. The message is the
@@ -42,6 +41,9 @@ import java.util.zip.CRC32;
 final class RedlockKeys {
     /** A pattern that matches all keys and channels. */
     static final String ALL = "ckr:*";
+
+    /** A pattern that matches the {@link #arrivals} of all locks. */
+    static final String ALL_ARRIVALS = "ckr:*:a:*";
 
     /** A key that never exists: the highest value of a bucket after the last one. */
     static final String UNUSED = "ckr:256:h";
@@ -89,9 +91,8 @@ final class RedlockKeys {
         return bucketPrefix + "q:" + name;
     }
 
-    /** See {@link ArrivalOrder#run}. */
-    String order(boolean byArrival) {
-        return byArrival ? bucketPrefix + "a:" + name : queue();
+    String arrivals() {
+        return bucketPrefix + "a:" + name;
     }
 
     String highWater() {

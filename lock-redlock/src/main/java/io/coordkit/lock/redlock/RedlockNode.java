@@ -4,6 +4,7 @@ import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.redis.internal.ArrivalOrder;
 import io.coordkit.redis.internal.ChannelRights;
 import io.coordkit.redis.internal.RedisConnection;
+import io.coordkit.redis.internal.RedisFailure;
 import io.coordkit.redis.internal.RedisScript;
 import io.coordkit.redis.internal.ScanPosition;
 import io.coordkit.redis.internal.ScanStep;
@@ -12,23 +13,30 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * One of the independent Redis servers that vote for locks, and the calls to it. The methods do not block. Thread-safe.
  */
 final class RedlockNode {
+    private static final Logger log = LoggerFactory.getLogger(RedlockNode.class);
     private static final String MAX_SKIPPED = "1000";
+    private static final ArrivalOrder ARRIVALS = new ArrivalOrder(RedlockKeys.ALL, RedlockKeys.ALL_ARRIVALS);
 
     private final String label;
     private final NodeConnection connection;
     private final NodeScripts scripts;
     private final List<String> rules;
     private final ChannelRights rights;
-    private final ArrivalOrder arrivals = new ArrivalOrder(RedlockKeys.ALL);
+    private final AtomicBoolean warnedOfKeys = new AtomicBoolean();
     private final Executor scans = Threads.ofOpener().perTask("coordkit-redis-scan");
 
     /**
@@ -60,11 +68,20 @@ final class RedlockNode {
     CompletableFuture<List<Object>> vote(
             RedlockKeys keys, String candidate, long value, String ttlMillis, boolean yields) {
         List<String> arguments = withRules(candidate, Long.toString(value), ttlMillis, yields ? "1" : "0");
-        return arrivals.run(byArrival -> run(
-                        scripts.vote(),
-                        List.of(RedlockKeys.MARKER, keys.lock(), keys.highWater(), keys.queue(), keys.order(byArrival)),
-                        arguments))
-                .toCompletableFuture();
+        List<String> all = List.of(RedlockKeys.MARKER, keys.lock(), keys.highWater(), keys.queue(), keys.arrivals());
+        return run(redis -> ARRIVALS.explainRefusal(redis, scripts.vote().run(redis, all, arguments)))
+                .whenComplete((reply, failure) -> {
+                    if (failure != null) {
+                        warnIfKeyIsRefused(RedisFailure.reason(failure));
+                    }
+                });
+    }
+
+    /** While the other nodes form a quorum, no caller learns that this node never votes. */
+    private void warnIfKeyIsRefused(String reason) {
+        if (RedisFailure.isRefusedKey(reason) && !warnedOfKeys.getAndSet(true)) {
+            log.warn("Redlock node {} cannot vote: {}", label, reason);
+        }
     }
 
     /** Removes the node's vote if it is for this request and this value. */
@@ -74,14 +91,12 @@ final class RedlockNode {
 
     /** Removes the node's vote for a lock request, whatever its value, and wakes the next waiter. */
     CompletableFuture<List<Object>> abandon(RedlockKeys keys, String candidate) {
-        return connection
-                .client()
-                .thenCompose(redis -> arrivals.run(byArrival -> scripts.abandon()
-                                .run(
-                                        redis,
-                                        List.of(keys.lock(), keys.queue(), keys.order(byArrival)),
-                                        List.of(candidate, redis.nameInRedis(RedlockKeys.CHANNEL_PREFIX), MAX_SKIPPED)))
-                        .thenApply(reply -> rights.check(redis, reply)));
+        List<String> all = List.of(keys.lock(), keys.queue(), keys.arrivals());
+        return connection.client().thenCompose(redis -> {
+            List<String> arguments = List.of(candidate, redis.nameInRedis(RedlockKeys.CHANNEL_PREFIX), MAX_SKIPPED);
+            return ARRIVALS.explainRefusal(redis, scripts.abandon().run(redis, all, arguments))
+                    .thenApply(reply -> rights.check(redis, reply));
+        });
     }
 
     /**
@@ -158,11 +173,15 @@ final class RedlockNode {
     }
 
     private CompletableFuture<List<Object>> run(RedisScript script, List<String> keys, List<String> arguments) {
+        return run(redis -> script.run(redis, keys, arguments));
+    }
+
+    private CompletableFuture<List<Object>> run(Function<RedisConnection, CompletionStage<List<Object>>> call) {
         CompletableFuture<RedisConnection> client = connection.client();
         if (client.isCompletedExceptionally()) {
             return client.thenApply(never -> List.of());
         }
-        return script.run(client.join(), keys, arguments).toCompletableFuture();
+        return call.apply(client.join()).toCompletableFuture();
     }
 
     /** The node's address, without user and password. */

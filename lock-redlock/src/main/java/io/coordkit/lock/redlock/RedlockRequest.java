@@ -53,6 +53,9 @@ final class RedlockRequest implements Candidacy {
     /** Whether the current call leaves a free lock to an earlier waiter of this client. */
     private volatile boolean yields;
 
+    /** Whether the user's rights prevent a quorum. No quorum would then confirm the release either. */
+    private volatile boolean forbidden;
+
     private volatile boolean abandoned;
     private volatile long granted;
     private volatile long grantedAt;
@@ -162,7 +165,11 @@ final class RedlockRequest implements Candidacy {
             }
             withdraw(ballot, value);
             if (outcome instanceof ProposalOutcome.NoQuorum noQuorum) {
-                return CompletableFuture.failedStage(new BackendUnreachableException(noQuorum.why(), null));
+                forbidden = noQuorum.forbidden();
+                return CompletableFuture.failedStage(
+                        forbidden
+                                ? new ConfigurationException(noQuorum.why())
+                                : new BackendUnreachableException(noQuorum.why(), null));
             }
             if (outcome instanceof ProposalOutcome.Held held) {
                 return pending(held.left().plusMillis(1));
@@ -259,7 +266,7 @@ final class RedlockRequest implements Candidacy {
             }
             calls.add(release);
         }
-        return backend.majority(calls);
+        return forbidden ? CompletableFuture.completedStage(null) : backend.majority(calls);
     }
 
     // ---- order of calls ---------------------------------------------------------------------------------------------

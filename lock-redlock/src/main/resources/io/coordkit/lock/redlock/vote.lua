@@ -19,13 +19,8 @@ if vote == ARGV[3] .. ' ' .. ARGV[4] then -- a repeated call
   return {1}
 end
 if held and string.sub(held, 1, string.len(ARGV[3]) + 1) ~= ARGV[3] .. ' ' or not held and ARGV[6] == '1' then
-  local time, ttl = redis.call('TIME'), tonumber(ARGV[5])
   local left = held and redis.call('PTTL', KEYS[2]) or 100 -- if the earlier waiter leaves, the candidate soon asks again
-  local _, outrun = enqueue(KEYS[4], KEYS[5], ARGV[3], ttl, false, time)
-  if outrun and ttl > 1000 then -- so it expires first, and must ask again before that
-    enqueue(KEYS[4], KEYS[5], ARGV[3], 1000, false, time)
-    left = math.min(left, 300)
-  end
+  enqueue(KEYS[4], KEYS[5], ARGV[3], tonumber(ARGV[5]), false, redis.call('TIME'))
   return {0, vote or held or 'an earlier waiter', tostring(left)}
 end
 

@@ -1,5 +1,6 @@
 package io.coordkit.lock.redlock;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.Duration.ofMinutes;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -12,6 +13,8 @@ import io.coordkit.lock.LockClient;
 import io.coordkit.lock.Locks;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.testkit.Patiently;
+import java.io.ByteArrayOutputStream;
+import java.io.PrintStream;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -66,6 +69,56 @@ class RedlockAccountTest {
                             "the subscription",
                             SOON,
                             () -> nodes.server(0).command("PUBSUB", "CHANNELS").contains("shop:ckr:w:")));
+        }
+    }
+
+    @Test
+    void userWithoutArrivalsOnAQuorum_failsAtOnceWithRemedy_andLeavesNoVote() throws Exception {
+        admitWithoutArrivals("most", 2);
+        try (LockClient client = open("most:secret@", Map.of())) {
+            assertThat(client.mutex("refused").acquireAsync(ofMinutes(10)))
+                    .failsWithin(SOON)
+                    .withThrowableThat()
+                    .havingCause()
+                    .withCauseInstanceOf(ConfigurationException.class)
+                    .withMessageContainingAll("~ckr:*.", "~ckr:*:a:*")
+                    .withMessageNotContaining("secret");
+            Patiently.await(
+                    "the withdrawal of the third node's vote",
+                    SOON,
+                    () -> nodes.answering().stream()
+                            .allMatch(server ->
+                                    server.command("KEYS", "*:refused").isBlank()));
+
+            admitWithoutArrivals("most", 0);
+            client.mutex("refused").acquire(SOON).closeAndWait(SOON);
+        }
+    }
+
+    @Test
+    void userWithoutArrivalsOnOneNode_locks_andIsWarnedOnce() throws Exception {
+        admitWithoutArrivals("one", 1);
+        PrintStream before = System.err;
+        ByteArrayOutputStream log = new ByteArrayOutputStream();
+        System.setErr(new PrintStream(log, true, UTF_8));
+        try (LockClient client = open("one:secret@", Map.of())) {
+            // The client opens as soon as a quorum is connected, so the first calls may miss the node.
+            Patiently.await("the warning", SOON, () -> {
+                client.mutex("b").acquireAsync(SOON).join().close();
+                return log.toString(UTF_8).contains("cannot vote");
+            });
+            client.mutex("c").acquire(SOON).closeAndWait(SOON);
+        } finally {
+            System.setErr(before);
+        }
+        assertThat(log.toString(UTF_8)).containsOnlyOnce(nodes.server(0).address() + " cannot vote");
+    }
+
+    /** Creates a user that lacks the keys of arrivals on the first nodes. */
+    private static void admitWithoutArrivals(String user, int limitedNodes) {
+        for (int i = 0; i < 3; i++) {
+            String keys = i < limitedNodes ? "~ckr:node ~ckr:*:[lq]:* ~ckr:*:h" : "~ckr:*";
+            nodes.server(i).command(("ACL SETUSER " + user + " reset on >secret +@all &* " + keys).split(" ", -1));
         }
     }
 

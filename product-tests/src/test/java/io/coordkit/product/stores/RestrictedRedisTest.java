@@ -154,7 +154,7 @@ class RestrictedRedisTest {
     @Test
     void accountForSomeUses_starts() throws Exception {
         String uri = oneServer();
-        admit(servers, "-hset resetkeys ~ck:{*}:[lq]:a ~ck:{*}:h");
+        admit(servers, "-hset resetkeys ~ck:{*}:[lqa]:a ~ck:{*}:h");
         try (LockClient limited = locks(uri)) {
             Hold first = limited.mutex("a").acquire(WAIT);
             var waiter = limited.mutex("a").withLease(WAIT).acquireAsync(WAIT);

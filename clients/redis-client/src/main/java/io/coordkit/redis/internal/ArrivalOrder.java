@@ -1,48 +1,31 @@
 package io.coordkit.redis.internal;
 
+import io.coordkit.BackendUnreachableException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Function;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
- * Orders the waiters of a mutex by their arrival, in a second key beside its queue; see {@code arrivals.lua}. An account
- * that is limited to the keys of release 7 may not use that key. Its waiters are then ordered by their expiry. Thread-safe.
+ * Orders the waiters of a mutex by their arrival, in a second key beside its queue; see {@code arrivals.lua}. Immutable.
+ *
+ * @param allKeys a pattern that matches all keys of the lock client
+ * @param arrivalKeys a pattern that matches the keys of arrivals
  */
-public final class ArrivalOrder {
+public record ArrivalOrder(String allKeys, String arrivalKeys) {
     /** Scripts that change a queue begin with these functions. */
     public static final RedisScript FUNCTIONS = RedisScript.load(ArrivalOrder.class, "arrivals");
 
-    private static final Logger log = LoggerFactory.getLogger(ArrivalOrder.class);
-
-    private final String allKeys;
-    private final AtomicBoolean forbidden = new AtomicBoolean();
-
-    /** A warning asks for the right to the keys that match {@code allKeys}. */
-    public ArrivalOrder(String allKeys) {
-        this.allKeys = allKeys;
-    }
-
-    /** Runs a script. The function's argument is false if it must pass the queue in place of the key of arrivals. */
-    public <T> CompletionStage<T> run(Function<Boolean, CompletionStage<T>> script) {
-        if (forbidden.get()) {
-            return script.apply(false);
-        }
-        return script.apply(true)
-                .exceptionallyCompose(failure -> RedisFailure.isRefusedKey(RedisFailure.reason(failure))
-                        ? script.apply(false).thenApply(this::workedWithout)
-                        : CompletableFuture.failedStage(failure));
-    }
-
-    private <T> T workedWithout(T reply) {
-        if (!forbidden.getAndSet(true)) {
-            log.warn(
-                    "This Redis user may not use the keys that order a lock's waiters, so waiters with a short lease can"
-                            + " starve the others. Allow it the keys {}, and restart the application",
-                    allKeys);
-        }
-        return reply;
+    /**
+     * Names the missing right if Redis refuses a key of such a script, because Redis 6.2 and 7.0 do not name the key. The
+     * failure still counts as a {@linkplain RedisFailure#isRefusedKey refused key}. The script has then not run.
+     */
+    public <T> CompletionStage<T> explainRefusal(RedisConnection redis, CompletionStage<T> call) {
+        return call.exceptionallyCompose(failure -> CompletableFuture.failedStage(
+                RedisFailure.isRefusedKey(RedisFailure.reason(failure))
+                        ? new BackendUnreachableException(
+                                "NOPERM the Redis user has no right to access all keys of the lock. Allow ~"
+                                        + redis.nameInRedis(allKeys) + ". A narrower rule must include ~"
+                                        + redis.nameInRedis(arrivalKeys),
+                                failure)
+                        : failure));
     }
 }

@@ -17,7 +17,7 @@ import java.util.stream.Stream;
 
 /** Opens connections to Redis by URI, through a client library that is on the class path. */
 public final class RedisClients {
-    /** The library that release 1 uses. It has priority, so that upgraded programs keep it. */
+    /** The library that is used if several are on the class path, and the setting {@code client} names none. */
     private static final String FIRST = "redisson";
 
     private static final String MISSING = "No client library for Redis is on the class path. Add the dependency"

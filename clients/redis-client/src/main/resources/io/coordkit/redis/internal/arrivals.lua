@@ -2,17 +2,16 @@
 -- by the time after which each counts as dead. That is usually their order of arrival. Before the two orders can differ,
 -- all waiters are also put into the sorted set 'arrivals'. Its waiters come first, and the others follow by expiry.
 --
--- Only 'queue' says who waits, because the scripts of releases 1 to 7 do not know 'arrivals'. A user who may not use
--- 'arrivals' passes 'queue' in its place.
+-- Only 'queue' says who waits. Stored 'arrivals' may list others too: releases 1 to 7 do not update it, nor does release
+-- 8 if its user may not use that key.
 
 -- Makes 'arrivals' list the same waiters as 'queue'. Those that it lacks count as having arrived just before 'time', the
--- reply of TIME. Returns the earliest expiry among those of older releases, or nil if there are none. The id of a newer
--- waiter ends with '+' if it may be missing from 'arrivals'.
+-- reply of TIME.
 local function adopt(queue, arrivals, time)
-  local entries = redis.call('ZRANGE', queue, 0, -1, 'WITHSCORES')
+  local waiters = redis.call('ZRANGE', queue, 0, -1)
   local lacks = {}
-  for i = 1, #entries, 2 do
-    lacks[entries[i]] = true
+  for _, waiter in ipairs(waiters) do
+    lacks[waiter] = true
   end
   for _, waiter in ipairs(redis.call('ZRANGE', arrivals, 0, -1)) do
     if not lacks[waiter] then
@@ -20,33 +19,24 @@ local function adopt(queue, arrivals, time)
     end
     lacks[waiter] = nil
   end
-  local arrival, earliest = time[1] * 1000000 + time[2], nil
-  for i = #entries - 1, 1, -2 do
-    if lacks[entries[i]] then
+  local arrival = time[1] * 1000000 + time[2]
+  for i = #waiters, 1, -1 do
+    if lacks[waiters[i]] then
       arrival = arrival - 1
-      redis.call('ZADD', arrivals, string.format('%.0f', arrival), entries[i])
-      if string.sub(entries[i], -1) ~= '+' then
-        earliest = tonumber(entries[i + 1])
-      end
+      redis.call('ZADD', arrivals, string.format('%.0f', arrival), waiters[i])
     end
   end
-  return earliest
 end
 
 -- Adds a waiter, or keeps it, for 'stay' ms. 'is_usual' says that it is certainly new, and has seen no shorter lease.
--- Returns the ms until it counts as dead, and whether it is outrun: older releases serve waiters by expiry, and a new
--- one of theirs expires much earlier.
+-- Returns the ms until it counts as dead.
 local function enqueue(queue, arrivals, waiter, stay, is_usual, time)
   local now = time[1] * 1000 + math.floor(time[2] / 1000)
-  local expiry, older = now + stay, nil
+  local expiry = now + stay
   local score = string.format('%.0f', expiry)
   local is_last = is_usual and redis.call('ZCOUNT', queue, '(' .. score, '+inf') == 0
-  if not is_last then
-    -- An older release may have removed as many waiters as it has added. That matters only if one of them expires soon.
-    local differ = redis.call('ZCOUNT', queue, '-inf', '+inf') ~= redis.call('ZCOUNT', arrivals, '-inf', '+inf')
-        or redis.call('ZCOUNT', queue, '-inf', string.format('%.0f', now + stay / 2)) > 0
-            and not redis.call('ZSCORE', arrivals, redis.call('ZRANGE', queue, 0, 0)[1])
-    older = differ and adopt(queue, arrivals, time)
+  if not is_last and redis.call('ZCOUNT', queue, '-inf', '+inf') ~= redis.call('ZCOUNT', arrivals, '-inf', '+inf') then
+    adopt(queue, arrivals, time)
   end
   local known = not is_usual and tonumber(redis.call('ZSCORE', queue, waiter))
   if known and known - now >= stay / 2 and known - now <= stay then
@@ -64,7 +54,7 @@ local function enqueue(queue, arrivals, waiter, stay, is_usual, time)
     redis.call('ZADD', arrivals, 'NX', string.format('%s%06d', time[1], time[2]), waiter)
     redis.call('PEXPIRE', arrivals, ttl)
   end
-  return expiry - now, older and older - now < stay / 2
+  return expiry - now
 end
 
 -- Returns whether the waiter was in the queue.
@@ -88,7 +78,7 @@ end
 
 -- Removes the waiter that has arrived first. Returns it with its scores in 'queue' and 'arrivals', or nil if none waits.
 local function take_first(queue, arrivals)
-  local first = queue ~= arrivals and redis.call('ZPOPMIN', arrivals) or {}
+  local first = redis.call('ZPOPMIN', arrivals)
   while first[1] do
     local expiry = redis.call('ZSCORE', queue, first[1])
     if expiry then
