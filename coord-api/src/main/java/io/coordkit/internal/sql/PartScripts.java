@@ -27,20 +27,11 @@ public record PartScripts(Dialect dialect, Class<?> owner) {
     public CreateScript table(String name) {
         List<Addition> additions =
                 additions().stream().filter(each -> each.table().equals(name)).toList();
-        return additions.isEmpty()
-                ? unnumbered(name)
-                : new CreateScript(additions, !additions.get(0).script().equals(path(1)));
-    }
-
-    /** Callers of the public class {@code SqlSchema} have one script for each of their tables, with any statements. */
-    private CreateScript unnumbered(String table) {
-        String path = folder() + table + "-" + database() + ".sql";
-        String text = read(path).orElseThrow(() -> new IllegalStateException("No resource " + path));
-        return new CreateScript(
-                split(text)
-                        .map(statement -> new Addition(path, Addition.Kind.TABLE, table, table, "", statement))
-                        .toList(),
-                false);
+        if (additions.isEmpty()) {
+            throw new IllegalStateException("The table " + name + " is in none of the scripts that begin with "
+                    + path(1) + ". If you build one jar from several, keep their .sql files");
+        }
+        return new CreateScript(additions, !additions.get(0).script().equals(path(1)));
     }
 
     private List<Addition> additions() {

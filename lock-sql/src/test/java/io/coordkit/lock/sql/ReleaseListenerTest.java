@@ -99,7 +99,8 @@ class ReleaseListenerTest {
         for (Class<?> type : List.of(SqlLocks.class, Locks.class, SqlClient.class, Logger.class)) {
             visible.add(type.getProtectionDomain().getCodeSource().getLocation());
         }
-        visible.add(new URL(LockRows.class.getResource("coordkit_lock-postgresql.sql"), "../../../../"));
+        URL script = LockRows.class.getResource("tables/postgresql/R__coordkit_lock_sql_001.sql");
+        visible.add(new URL(script, "../../../../../../"));
         try (URLClassLoader application =
                         new URLClassLoader(visible.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
                 LockBackend holding = database.open();

@@ -122,9 +122,12 @@ class ServiceClaimsTest {
     }
 
     @Test
-    void onTheTablesOfARelease_aCollisionWarns_unlessTheSettingRefuses() {
+    void onTablesWithoutOriginMark_aCollisionWarns_unlessTheSettingRefuses() {
         DataSource pool = pool(Database.H2.create());
-        Database.run(pool, "RUNSCRIPT FROM 'classpath:/io/coordkit/txn/outbox/coordkit_outbox-h2.sql'");
+        Database.run(
+                pool,
+                "RUNSCRIPT FROM 'classpath:/io/coordkit/txn/outbox/tables/h2/R__coordkit_txn_outbox_001.sql';"
+                        + " ALTER TABLE coordkit_outbox DROP COLUMN origin_mark");
         assertThat(List.of("api", "worker")).allMatch(name -> gets(open(pool, name), "mail"));
         warnings.await("'worker' and 'api'", "destination 'mail'");
         assertThat(gets(open(pool, "billing", Others.REFUSE), "mail")).isFalse();

@@ -122,8 +122,9 @@ class KeySaltTest {
     }
 
     @Test
-    void aTableOfARelease_keepsItsKeys_andWarnsOnce() {
-        execute("RUNSCRIPT FROM 'classpath:/io/coordkit/txn/tcc/coordkit_tcc_outside-h2.sql'");
+    void aTableWithoutOriginMark_keepsItsKeys_andWarnsOnce() {
+        execute("RUNSCRIPT FROM 'classpath:/io/coordkit/txn/tcc/tables/h2/R__coordkit_txn_tcc_001.sql'");
+        execute("ALTER TABLE coordkit_tcc_outside DROP COLUMN origin_mark");
         PrintStream before = System.err;
         ByteArrayOutputStream logged = new ByteArrayOutputStream();
         System.setErr(new PrintStream(logged, true, StandardCharsets.UTF_8));
