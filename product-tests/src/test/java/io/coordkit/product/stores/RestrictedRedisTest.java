@@ -3,6 +3,7 @@ package io.coordkit.product.stores;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.RangeAllocators;
@@ -170,6 +171,17 @@ class RestrictedRedisTest {
             }
             admit(servers, "");
             held.close();
+        }
+    }
+
+    @Test
+    void accountWithoutTheKeysOfArrivals_isToldWhatToAllow() throws Exception {
+        String uri = oneServer();
+        admit(servers, "resetkeys ~ck:{*}:[lq]:* ~ck:{*}:h");
+        try (LockClient limited = locks(uri)) {
+            assertThatThrownBy(() -> limited.mutex("a").acquire(WAIT))
+                    .hasCauseInstanceOf(ConfigurationException.class)
+                    .hasMessageContaining("~ck:{*}:a:*");
         }
     }
 
