@@ -17,6 +17,7 @@ import io.coordkit.samples.service.StartupException;
 import io.coordkit.samples.service.Target;
 import io.coordkit.samples.service.TxKind;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.InstantSource;
@@ -63,10 +64,9 @@ public final class CheckoutMain implements Callable<Integer> {
     @Option(
             names = "--encoding",
             paramLabel = "NAME",
-            description =
-                    "The encoding of the orders if it is not UTF-8 or UTF-16, for example windows-1252 or MacRoman"
-                            + " (default: find it, and reject the lines whose text is uncertain).")
-    private @Nullable Charset encoding;
+            description = "The encoding of the orders and the products, for example windows-1252 or MacRoman. A byte"
+                    + " order mark in a file wins.")
+    private Charset encoding = StandardCharsets.UTF_8;
 
     @Option(
             names = "--repeat",
@@ -243,12 +243,10 @@ public final class CheckoutMain implements Callable<Integer> {
                     + " use them with --order");
         }
         Target target = Target.parse("--order", address);
-        OrderFile.check(orders);
+        OrderFile.check(orders, encoding);
         try (Lifetime lifetime = new Lifetime()) {
             OrderClient client = new OrderClient(target.channel(lifetime, connection.open(lifetime, false)), address);
-            return new CheckoutRun(
-                            client, orders, Optional.ofNullable(encoding), repeat, concurrency, drain, Optional.empty())
-                    .run();
+            return new CheckoutRun(client, orders, encoding, repeat, concurrency, drain, Optional.empty()).run();
         }
     }
 
@@ -257,17 +255,16 @@ public final class CheckoutMain implements Callable<Integer> {
         EmbeddedDatabases databases = EmbeddedDatabases.of(db, orderDb, inventoryDb);
         TxKind kind = tx == null ? TxKind.TCC : tx;
         InventoryFleet fleet = InventoryFleet.of(inventories, register, db.kind(), locks.store(), kind);
-        OrderFile.check(orders);
-        List<ProductFile.Product> catalogue = ProductFile.read(products);
+        OrderFile.check(orders, encoding);
+        List<ProductFile.Product> catalogue = ProductFile.read(products, encoding);
         try (Lifetime lifetime = new Lifetime()) {
             Runtime.getRuntime().addShutdownHook(new Thread(lifetime::close, "shutdown"));
             Connection own = connection.open(lifetime, false);
             DataDirectory directory = data == null
                     ? DataDirectory.temporary(InstantSource.system(), lifetime)
                     : lifetime.owns(DataDirectory.kept(data));
-            Path stock = repeat == 1
-                    ? products
-                    : ProductFile.write(directory.path().resolve("products.csv"), catalogue, repeat);
+            // The inventory reads this copy, so it needs no --encoding.
+            Path stock = ProductFile.write(directory.path().resolve("initial-stock.csv"), catalogue, repeat);
             EmbeddedServices services = lifetime.owns(EmbeddedServices.start(
                     directory,
                     stock,
@@ -286,8 +283,8 @@ public final class CheckoutMain implements Callable<Integer> {
             }
             Target target = Target.parse("order", services.orderAddress());
             OrderClient client = new OrderClient(target.channel(lifetime, own), target.toString());
-            CheckoutRun run = new CheckoutRun(
-                    client, orders, Optional.ofNullable(encoding), repeat, concurrency, drain, Optional.of(services));
+            CheckoutRun run =
+                    new CheckoutRun(client, orders, encoding, repeat, concurrency, drain, Optional.of(services));
             if (killInventory) {
                 run.killInventory();
             }

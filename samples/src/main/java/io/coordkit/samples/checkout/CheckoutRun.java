@@ -25,7 +25,7 @@ final class CheckoutRun {
 
     private final OrderClient client;
     private final Path orders;
-    private final Optional<Charset> encoding;
+    private final Charset encoding;
     private final int repeat;
     private final int concurrency;
     private final Duration drain;
@@ -37,7 +37,7 @@ final class CheckoutRun {
     CheckoutRun(
             OrderClient client,
             Path orders,
-            Optional<Charset> encoding,
+            Charset encoding,
             int repeat,
             int concurrency,
             Duration drain,

@@ -74,12 +74,7 @@ public final class Configuration implements IDefaultValueProvider, AutoCloseable
                 ? flags.file()
                 : environment.value(PlaceFlags.FILE).map(Path::of).orElse(null);
         if (file != null) {
-            OptionFile options = OptionFile.read(file);
-            options.check(program.options().stream()
-                    .map(Configuration::name)
-                    .filter(name -> !List.of("help", PlaceFlags.FILE).contains(name))
-                    .toList());
-            sources.add(options);
+            sources.add(new FileDefaults(file, program));
         }
         if (flags.etcd() != null) {
             etcd = EtcdOptions.open("--" + PlaceFlags.ETCD, flags.etcd(), program.name());

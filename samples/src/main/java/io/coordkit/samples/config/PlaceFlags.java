@@ -63,7 +63,8 @@ final class PlaceFlags {
                 .paramLabel("FILE")
                 .type(Path.class)
                 .description(
-                        "Read options from this file, with lines such as 'port = 7001'. An option on the command line"
+                        "Read options from this properties file in UTF-8, with lines such as 'port = 7001'. Write each"
+                                + " backslash twice. An option on the command line"
                                 + " wins over the environment variable " + environment.name("NAME")
                                 + ", the variable over the file, and the file over etcd.")
                 .showDefaultValue(CommandLine.Help.Visibility.NEVER)

@@ -1,9 +1,12 @@
 package io.coordkit.samples.data;
 
 import de.siegmar.fastcsv.reader.CsvParseException;
-import io.coordkit.samples.data.CsvLines.MalformedLine;
+import de.siegmar.fastcsv.reader.CsvReader;
+import de.siegmar.fastcsv.reader.CsvRecord;
 import io.coordkit.samples.service.Shown;
 import io.coordkit.samples.service.StartupException;
+import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
@@ -12,53 +15,67 @@ import java.util.Optional;
 /**
  * The header of a table.
  *
+ * @param line the number of its line, starting at 1
  * @param separator the character between the cells
  * @param columns the required column names
  * @param places the index of each required column
  * @param width the number of cells in a line
  */
-record CsvHeader(char separator, List<String> columns, List<Integer> places, int width) {
+record CsvHeader(int line, char separator, List<String> columns, List<Integer> places, int width) {
     private static final char[] SEPARATORS = {',', ';', '\t', '|'};
 
     /** The largest number of lines above the header. They may contain a title and notes. */
     private static final int MAX_LINES_ABOVE = 20;
 
     /**
-     * Finds the header, and moves {@code lines} past it.
+     * Finds the header.
      *
-     * @param name the name of the file, for messages
      * @param wanted the required column names, separated by commas
      * @throws StartupException if there is no header, or it has a column twice
      */
-    static CsvHeader find(String name, String wanted, PhysicalLines lines) {
+    static CsvHeader find(CsvFile file, String wanted) throws IOException {
         List<String> columns = List.of(wanted.split(","));
-        String first = "";
-        for (int line = 0; line <= MAX_LINES_ABOVE; line++) {
-            Optional<String> text = lines.next();
-            if (text.isEmpty()) {
-                break;
-            }
-            first = first.isBlank() ? text.get() : first;
+        List<String> lines = firstLines(file);
+        for (int line = 1; line <= lines.size(); line++) {
+            file.check(line, lines.get(line - 1));
             for (char separator : SEPARATORS) {
-                Optional<CsvHeader> header = parse(name, columns, text.get(), separator);
+                Optional<CsvHeader> header = parse(file.name(), columns, line, lines.get(line - 1), separator);
                 if (header.isPresent()) {
                     return header.get();
                 }
             }
         }
-        throw new StartupException(name + " must begin with the line '" + wanted + "', "
-                + (first.isBlank() ? "but is empty" : "but begins with " + Shown.quoted(first)));
+        throw new StartupException(file.name() + " must begin with the line '" + wanted + "', "
+                + lines.stream()
+                        .filter(line -> !line.isBlank())
+                        .findFirst()
+                        .map(first -> "but begins with " + Shown.quoted(first))
+                        .orElse("but is empty"));
     }
 
-    private static Optional<CsvHeader> parse(String name, List<String> columns, String line, char separator) {
-        List<String> found;
-        try {
-            found = CsvLines.parse(line, separator).stream()
-                    .map(CsvHeader::plain)
-                    .toList();
+    /** The lines that may be the header. They are not split yet, because a title need not be valid CSV. */
+    private static List<String> firstLines(CsvFile file) throws IOException {
+        List<String> lines = new ArrayList<>();
+        try (CsvReader<CsvRecord> reader = file.open(SEPARATORS[0])) {
+            reader.skipLines(line -> lines.add(line) && lines.size() > MAX_LINES_ABOVE, MAX_LINES_ABOVE + 1);
         } catch (CsvParseException e) {
-            return Optional.empty();
+            // The file has fewer lines.
         }
+        return lines;
+    }
+
+    /** Returns the cells of a single line; none if it is not valid CSV. */
+    static List<String> split(String line, char separator) {
+        try {
+            return CsvFile.cells(CsvFile.format(separator).ofSingleCsvRecord(line));
+        } catch (CsvParseException e) {
+            return List.of();
+        }
+    }
+
+    private static Optional<CsvHeader> parse(String name, List<String> columns, int line, String text, char separator) {
+        List<String> found =
+                split(text, separator).stream().map(CsvHeader::plain).toList();
         List<String> plain = columns.stream().map(CsvHeader::plain).toList();
         if (!found.containsAll(plain)) {
             return Optional.empty();
@@ -70,7 +87,7 @@ record CsvHeader(char separator, List<String> columns, List<Integer> places, int
             }
         }
         return Optional.of(new CsvHeader(
-                separator, columns, plain.stream().map(found::indexOf).toList(), used(found)));
+                line, separator, columns, plain.stream().map(found::indexOf).toList(), used(found)));
     }
 
     /** Removes differences in spelling: upper case, white space and punctuation. */
@@ -92,15 +109,8 @@ record CsvHeader(char separator, List<String> columns, List<Integer> places, int
         return cells.size() >= width && used(cells) <= width;
     }
 
-    /**
-     * Returns the cells of the required columns.
-     *
-     * @throws MalformedLine if the line has more or fewer cells than the header
-     */
-    List<String> select(List<String> cells) throws MalformedLine {
-        if (!fits(cells)) {
-            throw new MalformedLine("has " + cells.size() + " fields instead of " + width);
-        }
+    /** Returns the cells of the required columns, from a line that {@link #fits}. */
+    List<String> select(List<String> cells) {
         return places.stream().map(cells::get).toList();
     }
 }

@@ -2,38 +2,35 @@ package io.coordkit.samples.data;
 
 import de.siegmar.fastcsv.reader.CsvParseException;
 import de.siegmar.fastcsv.reader.CsvReader;
+import de.siegmar.fastcsv.reader.CsvRecord;
 import io.coordkit.samples.service.Shown;
 import io.coordkit.samples.service.StartupException;
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.charset.Charset;
 import java.nio.file.Path;
-import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
-import java.util.stream.Stream;
 
 /**
  * Reads a table as people and spreadsheets save it. Columns are found by their names, in any order and in upper or
  * lower case. The header determines the separator. Lines above the header, blank lines, other columns and a row of
- * totals at the end are ignored. A stray quote damages only its own line.
+ * totals at the end are ignored. A stray quote rejects the whole file, because it hides where the rows end.
  */
 final class CsvLines {
-    /** The greatest number of lines in a file. */
-    static final int MAX_LINES = 1_000_000;
-
-    /** The greatest number of characters in a line. */
-    static final int MAX_LINE = 10_000;
-
-    /** A cell may contain line breaks. A record with more lines than this has a stray quote. */
-    private static final int MAX_LINES_OF_A_RECORD = 20;
-
+    private final CsvFile file;
     private final CsvHeader header;
-    private final PhysicalLines lines;
+    private final Iterator<CsvRecord> rows;
     private final Sink sink;
+    private int nextLine;
 
-    private CsvLines(CsvHeader header, PhysicalLines lines, Sink sink) {
+    private CsvLines(CsvFile file, CsvHeader header, Iterator<CsvRecord> rows, Sink sink) {
+        this.file = file;
         this.header = header;
-        this.lines = lines;
+        this.rows = rows;
         this.sink = sink;
+        this.nextLine = header.line() + 1;
     }
 
     /** Receives the lines of a table. */
@@ -42,10 +39,10 @@ final class CsvLines {
         void accept(int lineNumber, List<String> cells);
 
         /**
-         * Receives a line that cannot be divided into cells with certainty.
+         * Receives a line whose cells cannot be assigned to the columns with certainty.
          *
          * @param first a guess at the cell of the first required column; may be empty
-         * @param parts a guess at the cells
+         * @param parts all cells of the line
          */
         void malformed(int lineNumber, String first, List<String> parts, String why);
     }
@@ -66,17 +63,24 @@ final class CsvLines {
     /**
      * Reads a file.
      *
+     * @param encoding the encoding of a file without a byte order mark
      * @param what the kind of file, for messages
      * @param columns the required column names, separated by commas
      * @param numbers the columns that contain numbers
-     * @throws StartupException if the file cannot be read, exceeds a limit, or has no such header
+     * @throws StartupException if the file cannot be read, exceeds a limit, has a stray quote, or has no such header
      */
-    static void read(
-            Path file, Optional<Charset> encoding, String what, String columns, List<String> numbers, Sink sink) {
-        String name = what + " file " + file;
-        PhysicalLines lines = new PhysicalLines(name, TextFile.read(file, what, "CSV UTF-8", encoding));
-        CsvHeader header = CsvHeader.find(name, columns, lines);
-        new CsvLines(header, lines, sink).read(new Totals(header.columns(), numbers));
+    static void read(Path path, Charset encoding, String what, String columns, List<String> numbers, Sink sink) {
+        CsvFile file = new CsvFile(what + " file " + path, path, encoding);
+        try {
+            InputFiles.check(file.name(), path);
+            CsvHeader header = CsvHeader.find(file, columns);
+            try (CsvReader<CsvRecord> reader = file.open(header.separator())) {
+                reader.skipLines(header.line());
+                new CsvLines(file, header, reader.iterator(), sink).read(new Totals(header.columns(), numbers));
+            }
+        } catch (IOException | UncheckedIOException e) {
+            throw new StartupException(file.name() + " cannot be read: " + e, e);
+        }
     }
 
     private void read(Totals totals) {
@@ -107,116 +111,48 @@ final class CsvLines {
 
     /** Returns the next row that is well-formed and not blank. */
     private Optional<Row> next() {
-        for (Optional<String> line = lines.next(); line.isPresent(); line = lines.next()) {
-            int number = lines.number();
-            try {
-                List<String> cells = cells(line.get());
-                if (!cells.stream().allMatch(String::isEmpty)) {
-                    return Optional.of(new Row(number, header.select(cells)));
-                }
-            } catch (MalformedLine e) {
-                malformed(number, line.get(), e.why());
+        while (hasNext()) {
+            CsvRecord row = rows.next();
+            int number = nextLine;
+            String text = String.join(String.valueOf(header.separator()), row.getFields());
+            file.check(number, text);
+            List<String> lines = (text + " ").lines().toList(); // the space keeps an empty last line
+            nextLine += lines.size();
+            List<String> cells = CsvFile.cells(row);
+            if (lines.size() > 1 && (!header.fits(cells) || hidesRow(lines))) {
+                throw file.refusal(
+                        number,
+                        "has a quote that is closed only in line " + (nextLine - 1)
+                                + "; check the quotes of both lines");
             }
+            if (cells.stream().allMatch(String::isEmpty)) {
+                continue;
+            }
+            if (header.fits(cells)) {
+                return Optional.of(new Row(number, header.select(cells)));
+            }
+            int first = header.places().get(0);
+            sink.malformed(
+                    number,
+                    first < cells.size() ? cells.get(first) : "",
+                    cells,
+                    "has " + cells.size() + " fields instead of " + header.width());
         }
         return Optional.empty();
     }
 
-    /** Reports a malformed line to the sink. The guessed cells are the parts between its separators and quotes. */
-    private void malformed(int number, String line, String why) {
-        List<String> cells = Arrays.stream(line.split("[" + header.separator() + "]"))
-                .map(cell -> clean(cell.replace("\"", "")))
-                .toList();
-        Stream<String> quoted =
-                Arrays.stream(line.split("[\"" + header.separator() + "]")).map(CsvLines::clean);
-        int place = header.places().get(0);
-        sink.malformed(
-                number,
-                place < cells.size() ? cells.get(place) : "",
-                Stream.concat(cells.stream(), quoted).distinct().toList(),
-                why);
-    }
-
-    private List<String> cells(String line) throws MalformedLine {
+    private boolean hasNext() {
         try {
-            return parse(line, header.separator());
+            return rows.hasNext();
         } catch (CsvParseException e) {
-            return continued(line)
-                    .orElseThrow(() -> new MalformedLine("is not valid CSV; check its quotes: " + Shown.quoted(line)));
+            throw file.refusal(nextLine, "is not valid CSV, or is far too long; check its quotes");
         }
     }
 
-    /** Returns the record that begins with this line, if its last cell continues in the next lines. */
-    private Optional<List<String>> continued(String first) {
-        StringBuilder record = new StringBuilder(first);
-        for (int more = 1; more < MAX_LINES_OF_A_RECORD; more++) {
-            Optional<String> line = lines.peek(more);
-            if (line.isEmpty() || isRecord(line.get())) {
-                return Optional.empty();
-            }
-            record.append('\n').append(line.get());
-            if (isRecord(record.toString())) {
-                lines.skip(more);
-                return Optional.of(parse(record.toString(), header.separator()));
-            }
-        }
-        return Optional.empty();
-    }
-
-    private boolean isRecord(String text) {
-        if (text.chars().filter(c -> c == '"').count() % 2 != 0) {
-            return false;
-        }
-        try {
-            return header.fits(parse(text, header.separator()));
-        } catch (CsvParseException e) {
-            return false;
-        }
-    }
-
-    /** Returns the cells of a record without surrounding blanks. */
-    static List<String> parse(String record, char separator) {
-        return record.isBlank()
-                ? List.of()
-                : CsvReader.builder()
-                        .fieldSeparator(separator)
-                        .allowUnclosedQuote(false)
-                        .trimWhitespacesAroundQuotes(true)
-                        .ofSingleCsvRecord(record)
-                        .getFields()
-                        .stream()
-                        .map(CsvLines::clean)
-                        .toList();
-    }
-
-    /**
-     * Checks that all characters of these cells are known.
-     *
-     * @param remedy what the user can do if they are not
-     */
-    static void checkEncoding(List<String> cells, String remedy) throws MalformedLine {
-        for (String cell : cells) {
-            if (cell.indexOf(TextFile.UNREADABLE) >= 0) {
-                throw new MalformedLine(
-                        Shown.quoted(cell) + " is not UTF-8, and the encoding of the file is uncertain. " + remedy);
-            }
-        }
-    }
-
-    /** Removes blanks of any kind at both ends. */
-    private static String clean(String cell) {
-        int from = 0;
-        int to = cell.length();
-        while (from < to && isBlank(cell.charAt(from))) {
-            from++;
-        }
-        while (from < to && isBlank(cell.charAt(to - 1))) {
-            to--;
-        }
-        return cell.substring(from, to);
-    }
-
-    private static boolean isBlank(char c) {
-        return Character.isWhitespace(c) || Character.isSpaceChar(c) || Character.getType(c) == Character.FORMAT;
+    /** Two stray quotes are valid CSV: they turn the rows between them into one cell with line breaks. */
+    private boolean hidesRow(List<String> lines) {
+        return lines.subList(1, lines.size() - 1).stream()
+                .anyMatch(line -> header.fits(CsvHeader.split(line, header.separator())));
     }
 
     /**

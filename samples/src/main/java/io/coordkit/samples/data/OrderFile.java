@@ -10,7 +10,6 @@ import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 
@@ -83,26 +82,22 @@ public final class OrderFile {
      *
      * @throws StartupException if the file does not exist or cannot be read
      */
-    public static void check(Path file) {
-        read(file, Set.of());
+    public static void check(Path file, Charset encoding) {
+        read(file, encoding, Set.of());
     }
 
     /**
      * Reads the file.
      *
+     * @param encoding the encoding of a file without a byte order mark
      * @param skus the existing SKUs; lines with other SKUs are rejected
      * @throws StartupException if the file does not exist, is not an orders file, or has a line without an order number
      */
-    public static Content read(Path file, Set<String> skus) {
-        return read(file, Optional.empty(), skus);
-    }
-
-    /** Reads the file, with this encoding if it is neither in UTF-8 nor in UTF-16. */
-    public static Content read(Path file, Optional<Charset> encoding, Set<String> skus) {
+    public static Content read(Path file, Charset encoding, Set<String> skus) {
         return new OrderFile(file, skus).read(encoding);
     }
 
-    private Content read(Optional<Charset> encoding) {
+    private Content read(Charset encoding) {
         CsvLines.read(file, encoding, "orders", HEADER, List.of("quantity"), new CsvLines.Sink() {
             @Override
             public void accept(int lineNumber, List<String> cells) {
@@ -146,9 +141,6 @@ public final class OrderFile {
     }
 
     private void add(List<String> cells) throws MalformedLine {
-        CsvLines.checkEncoding(
-                cells,
-                "Name it, as in --encoding=windows-1252 or --encoding=MacRoman, or save the file as 'CSV UTF-8'");
         String orderNo = CsvLines.key("order_no", cells.get(0), MAX_ORDER_NO);
         String customer = customer(cells.get(1));
         String sku = cells.get(2);

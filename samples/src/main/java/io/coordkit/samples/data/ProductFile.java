@@ -3,13 +3,13 @@ package io.coordkit.samples.data;
 import io.coordkit.samples.data.CsvLines.MalformedLine;
 import io.coordkit.samples.service.StartupException;
 import java.io.IOException;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 
 /** Reads {@code products.csv} with the columns {@code sku,price_cents,stock}. */
 public final class ProductFile {
@@ -31,11 +31,12 @@ public final class ProductFile {
      * Returns the products in the order of the file. A file with any mistake is rejected, because the ledger depends on
      * the stock.
      *
+     * @param encoding the encoding of a file without a byte order mark
      * @throws StartupException if the file does not exist or has a malformed line; the message names the first one
      */
-    public static List<Product> read(Path file) {
+    public static List<Product> read(Path file, Charset encoding) {
         Map<String, Product> products = new LinkedHashMap<>();
-        CsvLines.read(file, Optional.empty(), "products", HEADER, List.of("price_cents", "stock"), new CsvLines.Sink() {
+        CsvLines.read(file, encoding, "products", HEADER, List.of("price_cents", "stock"), new CsvLines.Sink() {
             @Override
             public void accept(int lineNumber, List<String> cells) {
                 try {
@@ -60,7 +61,7 @@ public final class ProductFile {
     }
 
     /**
-     * Writes products to a file, with several times their stock, and returns the file.
+     * Writes products to a file in UTF-8, with several times their stock, and returns the file.
      *
      * @throws StartupException if the file cannot be written
      */
@@ -76,7 +77,6 @@ public final class ProductFile {
     }
 
     private static Product product(List<String> cells) throws MalformedLine {
-        CsvLines.checkEncoding(cells, "Save it as 'CSV UTF-8'");
         return new Product(
                 CsvLines.key("sku", cells.get(0), MAX_SKU),
                 WholeNumber.in("price_cents", cells.get(1), 1, MAX_PRICE),

@@ -22,6 +22,8 @@ import io.coordkit.samples.service.TxKind;
 import io.coordkit.txn.grpc.Access;
 import io.grpc.BindableService;
 import io.grpc.Channel;
+import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -62,6 +64,13 @@ public final class InventoryMain implements Callable<Integer> {
             description = "The products, with the columns sku,price_cents,stock. Products that are already in the"
                     + " database keep their price and stock.")
     private Path products = Path.of("products.csv");
+
+    @Option(
+            names = "--encoding",
+            paramLabel = "NAME",
+            description = "The encoding of the products, for example windows-1252 or MacRoman. A byte order mark in"
+                    + " the file wins.")
+    private Charset encoding = StandardCharsets.UTF_8;
 
     @Option(
             names = "--lock-ttl",
@@ -113,7 +122,7 @@ public final class InventoryMain implements Callable<Integer> {
             throw new StartupException("--fence-era must be 0 or greater, was " + fenceEra);
         }
         Target orderService = Target.parse("--order", order);
-        List<ProductFile.Product> initial = ProductFile.read(products);
+        List<ProductFile.Product> initial = ProductFile.read(products, encoding);
         Database own = db.database();
         try (Lifetime lifetime = new Lifetime()) {
             Connection connection = service.connection(lifetime);

@@ -11,10 +11,7 @@ import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/**
- * Adds the column {@code cancel_kind} to a table {@code orders} of release 1. Services of release 1 can
- * use the table before and after that, because their statements name the columns that they need.
- */
+/** Adds the column {@code cancel_kind} to a table {@code orders} of release 1. */
 final class CancelKindColumn {
     private static final Logger log = LoggerFactory.getLogger(CancelKindColumn.class);
 

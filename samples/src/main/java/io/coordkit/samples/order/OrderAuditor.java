@@ -108,7 +108,7 @@ final class OrderAuditor {
                     .collect(Collectors.toMap(Line::getSku, Line::getQuantity));
         } catch (StatusRuntimeException e) {
             if (e.getStatus().getCode() == Status.Code.UNIMPLEMENTED) {
-                return Map.of(); // release 1 of the inventory service has no baskets
+                return Map.of(); // the inventory service could not create the tables for baskets
             }
             throw e;
         }

@@ -1,5 +1,6 @@
 package io.coordkit.samples.checkout;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.samples.service.Lifetime;
@@ -93,8 +94,7 @@ class OrderCrashTest {
         try (Lifetime lifetime = new Lifetime()) {
             Target target = Target.parse("order", services.orderAddress());
             OrderClient client = new OrderClient(target.channel(lifetime), target.toString());
-            return new CheckoutRun(client, orders, Optional.empty(), 1, CONCURRENCY, DRAIN, Optional.of(services))
-                    .run();
+            return new CheckoutRun(client, orders, UTF_8, 1, CONCURRENCY, DRAIN, Optional.of(services)).run();
         }
     }
 

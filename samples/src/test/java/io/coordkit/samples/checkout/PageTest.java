@@ -1,5 +1,6 @@
 package io.coordkit.samples.checkout;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.samples.data.ProductFile;
@@ -38,8 +39,8 @@ class PageTest {
         try (Lifetime lifetime = new Lifetime()) {
             DataDirectory data = lifetime.owns(DataDirectory.kept(directory.resolve("data")));
             EmbeddedServices services = lifetime.owns(Launched.services(data, LockStore.REDIS, true));
-            Gateway gateway =
-                    CheckoutPage.start(services, ProductFile.read(Launched.PRODUCTS), 0, Connection.PLAIN, lifetime);
+            Gateway gateway = CheckoutPage.start(
+                    services, ProductFile.read(Launched.PRODUCTS, UTF_8), 0, Connection.PLAIN, lifetime);
             Browser browser = lifetime.owns(Browser.start(directory.resolve("profile")));
             String address = "http://127.0.0.1:" + gateway.port() + "/";
             browser.open(address);

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.coordkit.samples.inventory.InventoryMain;
 import io.coordkit.samples.order.OrderMain;
 import io.coordkit.testkit.server.FreePort;
+import java.nio.charset.Charset;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -110,6 +111,25 @@ class RefusalTest {
         assertRefused(InventoryMain.class, List.of("--products", missing.toString()), missing.toString());
         assertRefused(
                 CheckoutMain.class, List.of("--orders", Launched.PRODUCTS.toString()), "must begin with the line");
+    }
+
+    @Test
+    void fileInACodePage_isRefused_untilItsEncodingIsNamed() throws Exception {
+        Charset page = Charset.forName("windows-1252");
+        Path orders = Files.writeString(
+                directory.resolve("orders.csv"), "order_no,customer,sku,quantity\nO-1,Hélène,A,1\n", page);
+        Path products =
+                Files.writeString(directory.resolve("products.csv"), "sku,price_cents,stock,note\nA,1,1,Café\n", page);
+        String encoding = "--encoding=windows-1252";
+        String redis = "--redis=redis://" + nowhere;
+
+        assertRefused(CheckoutMain.class, List.of("--orders=" + orders, redis), "line 2", "--encoding");
+        assertRefused(InventoryMain.class, List.of("--products=" + products, redis), "line 2", "--encoding");
+        // With the encoding, the programs get as far as the missing server.
+        assertRefused(CheckoutMain.class, List.of("--orders=" + orders, encoding, "--order=" + nowhere), nowhere);
+        assertRefused(
+                CheckoutMain.class, List.of("--orders=" + orders, "--products=" + products, encoding, redis), nowhere);
+        assertRefused(InventoryMain.class, List.of("--products=" + products, encoding, redis), nowhere);
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.coordkit.samples.checkout;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -149,7 +150,7 @@ class SeveralClientsTest {
         ManagedChannel channel = channel(port);
         try {
             OrderClient client = new OrderClient(channel, "127.0.0.1:" + port);
-            return new CheckoutRun(client, orders, Optional.empty(), 1, CONCURRENCY, DRAIN, Optional.empty()).run();
+            return new CheckoutRun(client, orders, UTF_8, 1, CONCURRENCY, DRAIN, Optional.empty()).run();
         } finally {
             channel.shutdownNow();
         }

@@ -1,5 +1,6 @@
 package io.coordkit.samples.data;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -41,7 +42,7 @@ class FileFormsTest {
     }
 
     private Map<String, OrderFile.Order> orders(String text) throws IOException {
-        OrderFile.Content content = OrderFile.read(file(text.getBytes(StandardCharsets.UTF_8)), SKUS);
+        OrderFile.Content content = OrderFile.read(file(text.getBytes(UTF_8)), UTF_8, SKUS);
         assertThat(content.rejected()).isEmpty();
         return content.orders();
     }
@@ -54,7 +55,7 @@ class FileFormsTest {
             Form form = new Form(random);
             Path file = file(form.write(orders));
 
-            OrderFile.Content content = OrderFile.read(file, SKUS);
+            OrderFile.Content content = OrderFile.read(file, form.mark ? UTF_8 : form.charset, SKUS);
 
             assertThat(content.rejected()).as("round %d, %s", round, form).isEmpty();
             assertThat(content.orders()).as("round %d, %s", round, form).isEqualTo(orders);
@@ -78,11 +79,8 @@ class FileFormsTest {
 
     /** The form in which a file is written. */
     private static final class Form {
-        private static final List<Charset> CHARSETS = List.of(
-                StandardCharsets.UTF_8,
-                StandardCharsets.UTF_16LE,
-                StandardCharsets.UTF_16BE,
-                Charset.forName("windows-1252"));
+        private static final List<Charset> CHARSETS =
+                List.of(UTF_8, StandardCharsets.UTF_16LE, StandardCharsets.UTF_16BE, Charset.forName("windows-1252"));
 
         private final Random random;
         private final char separator;
@@ -161,7 +159,8 @@ class FileFormsTest {
     void damagedFile_isReadOrRefused_andCausesNoOtherFailure() throws IOException {
         Random random = new Random(SEED);
         for (int round = 0; round < TestSize.of(1_000, 5_000); round++) {
-            byte[] content = new Form(random).write(randomOrders(random));
+            Form form = new Form(random);
+            byte[] content = form.write(randomOrders(random));
             for (int damage = random.nextInt(6); damage >= 0; damage--) {
                 int at = random.nextInt(content.length);
                 switch (random.nextInt(3)) {
@@ -172,23 +171,13 @@ class FileFormsTest {
             }
             Path file = file(content);
             try {
-                OrderFile.read(file, SKUS);
-                ProductFile.read(file);
+                assertThat(OrderFile.read(file, form.charset, SKUS).orders().values())
+                        .noneMatch(order -> order.customer().contains("\uFFFD"));
+                ProductFile.read(file, form.charset);
             } catch (StartupException e) {
                 assertThat(e).hasMessageContaining(file.toString());
             }
         }
-    }
-
-    @Test
-    void windowsCodePage_isReadIfAllPossibleOnesAgree() {
-        assertThat(CodePages.certain("Andr\u00e9 M\u00fcller".getBytes(Charset.forName("windows-1252"))))
-                .hasValueSatisfying(page ->
-                        assertThat(new String(new byte[] {(byte) 0xE9}, page)).isEqualTo("\u00e9"));
-        assertThat(CodePages.certain("H\u00e9l\u00e8ne".getBytes(Charset.forName("windows-1252"))))
-                .isEmpty();
-        assertThat(CodePages.certain("\u0418\u0432\u0430\u043d".getBytes(Charset.forName("windows-1251"))))
-                .isEmpty();
     }
 
     @Test
@@ -207,10 +196,10 @@ class FileFormsTest {
     void rowOfTotals_isNoProduct_andAWrongOneIsNamed() throws IOException {
         String products = "sku,price_cents,stock\nA,100,5\nB,200,7\n";
 
-        assertThat(ProductFile.read(file((products + "Total,300,12\n").getBytes(StandardCharsets.UTF_8))))
+        assertThat(ProductFile.read(file((products + "Total,300,12\n").getBytes(UTF_8)), UTF_8))
                 .extracting(ProductFile.Product::sku)
                 .containsExactly("A", "B");
-        assertThatThrownBy(() -> ProductFile.read(file((products + "Total,300,13\n").getBytes(StandardCharsets.UTF_8))))
+        assertThatThrownBy(() -> ProductFile.read(file((products + "Total,300,13\n").getBytes(UTF_8)), UTF_8))
                 .isInstanceOf(StartupException.class)
                 .hasMessageContaining("line 4: looks like a row of totals");
     }
@@ -222,32 +211,21 @@ class FileFormsTest {
     }
 
     @Test
-    void strayQuotes_doNotSwallowTheLinesBetweenThem() throws IOException {
-        OrderFile.Content content = OrderFile.read(
-                file("order_no,customer,sku,quantity\nO-1,\"ann,A-1,1\nO-2,bob,A-1,1\nO-3,cid\",A-1,1\n"
-                        .getBytes(StandardCharsets.UTF_8)),
-                SKUS);
-
-        assertThat(content.orders()).containsKey("O-2").doesNotContainKey("O-1");
-    }
-
-    @Test
     void fileBeyondALimit_isRefused() throws IOException {
         String header = "order_no,customer,sku,quantity\n";
-        assertRefused(new byte[TextFile.MAX_BYTES + 1], "is larger than 33,554,432 bytes");
-        assertRefused(
-                (header + "\n".repeat(CsvLines.MAX_LINES)).getBytes(StandardCharsets.UTF_8),
-                "more than 1,000,000 lines");
-        assertRefused(
-                (header + "x".repeat(CsvLines.MAX_LINE + 1)).getBytes(StandardCharsets.UTF_8), "line 2: has 10,001");
-        assertRefused(new byte[] {'P', 'K', 3, 4, 20, 0}, "is a spreadsheet workbook");
+        assertRefused(new byte[InputFiles.MAX_BYTES + 1], "is larger than 33,554,432 bytes");
+        assertRefused((header + "\n".repeat(CsvFile.MAX_LINES)).getBytes(UTF_8), "more than 1,000,000 lines");
+        assertRefused((header + "x".repeat(CsvFile.MAX_ROW + 1)).getBytes(UTF_8), "line 2: has 10,001");
+        assertRefused("x".repeat(InputFiles.MAX_BYTES).getBytes(UTF_8), "line 1: ");
+        assertRefused((header + "x".repeat(InputFiles.MAX_BYTES - 100)).getBytes(UTF_8), "line 2: ");
+        assertRefused(new byte[] {'P', 'K', 3, 4, 20, 0}, "spreadsheet workbook");
         assertRefused(new byte[] {1, 0, 0, 7, 9, 9, 9, 9, 9}, "is not a text file");
-        assertRefused("order_no,customer,sku,quantity,Quantity\n".getBytes(StandardCharsets.UTF_8), "'quantity' twice");
+        assertRefused("order_no,customer,sku,quantity,Quantity\n".getBytes(UTF_8), "'quantity' twice");
     }
 
     private void assertRefused(byte[] content, String why) throws IOException {
         Path file = file(content);
-        assertThatThrownBy(() -> OrderFile.check(file))
+        assertThatThrownBy(() -> OrderFile.check(file, UTF_8))
                 .isInstanceOf(StartupException.class)
                 .hasMessageContaining(why);
     }

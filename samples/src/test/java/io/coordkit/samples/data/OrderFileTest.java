@@ -1,17 +1,16 @@
 package io.coordkit.samples.data;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.samples.service.StartupException;
 import java.io.IOException;
 import java.nio.charset.Charset;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -25,7 +24,7 @@ class OrderFileTest {
     private Path directory = Path.of("unset");
 
     private OrderFile.Content read(String text) throws IOException {
-        return OrderFile.read(Files.writeString(directory.resolve("orders.csv"), text), SKUS);
+        return OrderFile.read(Files.writeString(directory.resolve("orders.csv"), text), UTF_8, SKUS);
     }
 
     private static String line(String line) {
@@ -60,21 +59,38 @@ class OrderFileTest {
         assertRejected("O-\u0131,ann,A,1", "order_no");
         assertRejected("O-" + "1".repeat(60) + ",ann,A,1", "order_no");
         assertRejected("O-1,,A,1", "customer");
-        assertRejected("O-1,ann,\"A,1", "not valid CSV");
-        assertRejected("\"O-1\"x,ann,A,1", "not valid CSV");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "O-1,ann,\"A,1",
+                "\"O-1\"x,ann,A,1",
+                "O-1,\"ann,A,1\nO-2,bob,A,1\nO-3,cid\",A,1",
+                "O-1,\"ann,A,1\nO-2,bob,A\",1"
+            })
+    void strayQuote_refusesTheFile_andSwallowsNoLine(String lines) {
+        assertThatThrownBy(() -> read(line("O-0,\"two\r\nlines\",A,1\n\n" + lines)))
+                .isInstanceOf(StartupException.class)
+                .hasMessageContainingAll("line 5: ", "quotes");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"\n", "\r\n", "\r"})
+    void lineNumbers_countTitles_emptyRows_andBreaksInCells(String lineEnd) throws IOException {
+        String text =
+                "\n\"Best\" orders\n\nOrder No;SKU;Quantity;Customer\n;;;\nO-1;A;2;\"Ann\n\nLee\n\"\n\nO-2;C;1;bob\n";
+
+        OrderFile.Content content = read(text.replace("\n", lineEnd));
+
+        assertThat(content.orders().values())
+                .containsExactly(new OrderFile.Order("O-1", "Ann\n\nLee", Map.of("A", 2L)));
+        assertThat(content.rejected()).containsExactly(new OrderFile.Rejected(11, "unknown sku 'C'"));
     }
 
     @Test
-    void bytesWithoutACertainCharacter_affectOnlyTheirLine() throws IOException {
-        Path file = directory.resolve("orders.csv");
-        Files.write(file, line("O-1,H\u00e9l\u00e8ne,A,1").getBytes(StandardCharsets.ISO_8859_1));
-
-        OrderFile.Content content = OrderFile.read(file, SKUS);
-
-        assertThat(content.rejected())
-                .singleElement()
-                .satisfies(line -> assertThat(line.why()).contains("UTF-8"));
-        assertThat(content.orders()).containsOnlyKeys("O-9");
+    void headerAlone_hasNoOrders() throws IOException {
+        assertThat(read(OrderFile.HEADER).orders()).isEmpty();
     }
 
     @Test
@@ -129,7 +145,7 @@ class OrderFileTest {
 
         Path file = ProductFile.write(directory.resolve("products.csv"), products, 3);
 
-        assertThat(ProductFile.read(file))
+        assertThat(ProductFile.read(file, UTF_8))
                 .containsExactly(
                         new ProductFile.Product("A,\"1\"", 250, 21), new ProductFile.Product("B", 1, 1_000_000_000));
     }
@@ -156,7 +172,7 @@ class OrderFileTest {
         Path file = Files.writeString(
                 directory.resolve("products.csv"), "sku,price_cents,stock\nA,100,5\nB,0,5\nA,100,5\n");
 
-        assertThatThrownBy(() -> ProductFile.read(file))
+        assertThatThrownBy(() -> ProductFile.read(file, UTF_8))
                 .isInstanceOf(StartupException.class)
                 .hasMessageContaining("line 3: price_cents");
     }
@@ -170,35 +186,40 @@ class OrderFileTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"windows-1252", "MacRoman", "IBM850"})
-    void nameInACodePage_isRight_orItsEncodingIsAskedFor(String page) throws IOException {
+    void fileInACodePage_needsItsEncoding(String page) throws IOException {
         Charset charset = Charset.forName(page);
-        for (String name :
-                "René,Müller,François Hélène,Émile,Zoë,Peña,Søren,Straße,Åsa,João,Björn,MÜLLER,Ágnes,Içe,Jürgen Möller"
-                        .split(",", -1)) {
+        for (String name : List.of("René", "François Hélène", "Søren", "Straße", "MÜLLER")) {
             Path file = Files.writeString(directory.resolve("orders.csv"), line("O-1," + name + ",A,1"), charset);
-            OrderFile.Order order = new OrderFile.Order("O-1", name, Map.of("A", 1L));
 
-            assertThat(OrderFile.read(file, SKUS))
-                    .as(name)
-                    .satisfiesAnyOf(
-                            read -> assertThat(read.orders()).containsValue(order),
-                            read -> assertThat(read.rejected())
-                                    .singleElement()
-                                    .asString()
-                                    .contains("--encoding"));
-            assertThat(OrderFile.read(file, Optional.of(charset), SKUS).orders())
-                    .containsValue(order);
+            assertThatThrownBy(() -> OrderFile.check(file, UTF_8))
+                    .isInstanceOf(StartupException.class)
+                    .hasMessageContainingAll("line 2: ", "not valid UTF-8", "--encoding");
+            assertThat(OrderFile.read(file, charset, SKUS).orders())
+                    .containsValue(new OrderFile.Order("O-1", name, Map.of("A", 1L)));
         }
     }
 
-    @Test
-    void uncertainTextInAnUnusedColumn_rejectsNothing() throws IOException {
+    @ParameterizedTest
+    @ValueSource(strings = {"windows-1252", "UTF-16LE", "UTF-16BE"})
+    void productsInAnotherEncoding_needItsName(String name) throws IOException {
+        Charset charset = Charset.forName(name);
         Path file = Files.writeString(
-                directory.resolve("orders.csv"),
-                "order_no,customer,sku,quantity,note\nO-1,ann,A,1,Hélène\n",
-                StandardCharsets.ISO_8859_1);
+                directory.resolve("products.csv"), "sku,price_cents,stock,note\nA,250,7,Café\n", charset);
 
-        assertThat(OrderFile.read(file, SKUS).orders()).containsOnlyKeys("O-1");
+        assertThatThrownBy(() -> ProductFile.read(file, UTF_8))
+                .isInstanceOf(StartupException.class)
+                .hasMessageContaining("--encoding");
+        assertThat(ProductFile.read(file, charset)).containsExactly(new ProductFile.Product("A", 250, 7));
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
+    void byteOrderMark_winsOverTheNamedEncoding(String name) throws IOException {
+        Path file = Files.writeString(
+                directory.resolve("orders.csv"), "\uFEFF" + line("O-1,Zoe\u0308,A,1"), Charset.forName(name));
+
+        assertThat(OrderFile.read(file, Charset.forName("windows-1252"), SKUS).orders())
+                .containsValue(new OrderFile.Order("O-1", "Zo\u00eb", Map.of("A", 1L)));
     }
 
     @Test

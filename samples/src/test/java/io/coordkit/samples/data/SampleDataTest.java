@@ -1,5 +1,6 @@
 package io.coordkit.samples.data;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.io.IOException;
@@ -37,9 +38,9 @@ class SampleDataTest {
 
     @Test
     void committedOrders_areMany_andSellOutSomeProducts() {
-        Map<String, Long> stock = ProductFile.read(COMMITTED.resolve("products.csv")).stream()
+        Map<String, Long> stock = ProductFile.read(COMMITTED.resolve("products.csv"), UTF_8).stream()
                 .collect(Collectors.toMap(ProductFile.Product::sku, ProductFile.Product::stock));
-        OrderFile.Content content = OrderFile.read(COMMITTED.resolve("orders.csv"), stock.keySet());
+        OrderFile.Content content = OrderFile.read(COMMITTED.resolve("orders.csv"), UTF_8, stock.keySet());
         Map<String, Long> wanted = new HashMap<>();
         content.orders()
                 .values()

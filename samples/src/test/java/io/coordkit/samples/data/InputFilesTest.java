@@ -1,5 +1,6 @@
 package io.coordkit.samples.data;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -8,11 +9,10 @@ import java.io.IOException;
 import java.io.RandomAccessFile;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
-import java.util.Optional;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class TextFileTest {
+class InputFilesTest {
     @Test
     void largeFile_isRejectedBeforeItFillsTheHeap(@TempDir Path folder) throws IOException {
         Path orders = folder.resolve("orders.csv");
@@ -22,9 +22,9 @@ class TextFileTest {
         ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
         long before = threads.getCurrentThreadAllocatedBytes();
 
-        Throwable failure = catchThrowable(() -> TextFile.read(orders, "order", "CSV UTF-8", Optional.empty()));
+        Throwable failure = catchThrowable(() -> OrderFile.check(orders, UTF_8));
 
-        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(TextFile.MAX_BYTES / 2);
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(InputFiles.MAX_BYTES / 2);
         assertThat(failure).hasMessageContaining("is larger than");
     }
 }
