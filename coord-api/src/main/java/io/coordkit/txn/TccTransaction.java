@@ -15,27 +15,13 @@ public interface TccTransaction {
     String gid();
 
     /**
-     * Adds a branch for a participant without a type.
-     *
-     * @param participant the name under which the participant is registered
-     * @param payload passed to the participant's try, confirm and cancel; at most 1 MiB
-     * @return the branch ID
-     * @throws IllegalArgumentException if no participant of that name is registered, or the payload is too large
-     * @deprecated Use {@link #enlist(ParticipantType, Object)}, whose request the compiler checks.
-     */
-    @Deprecated(since = "0.1.0")
-    String enlist(String participant, byte[] payload);
-
-    /**
      * Adds a branch, which is the part of the work that one participant does. The try runs after the body, in parallel
      * with those of the other enlisted branches. Its result reaches only the participant's own confirm and cancel.
      *
      * @return the branch ID. Branch IDs are numbers from 1, in the order of enlisting
      * @throws IllegalArgumentException if no participant of that name is registered, or the request is too large
      */
-    default <Q> String enlist(ParticipantType<Q, ?> participant, Q request) {
-        return enlist(participant.name(), participant.request().write(request));
-    }
+    <Q> String enlist(ParticipantType<Q, ?> participant, Q request);
 
     /**
      * Adds a branch, runs its try at once, and returns the result. So later branches can depend on the result. If the

@@ -41,22 +41,11 @@ public interface TwoPhaseTransaction {
     void readOnly(String resource);
 
     /**
-     * Adds a branch on a remote participant without a type.
-     *
-     * @param payload passed to the participant's prepare, commit and rollback; at most 1 MiB
-     * @deprecated Use {@link #enlist(ParticipantType, Object)}, whose request the compiler checks.
-     */
-    @Deprecated(since = "0.1.0")
-    String enlist(String participant, byte[] payload);
-
-    /**
      * Adds a branch on a remote participant. The participant does its work when the coordinator tells it to prepare.
      *
      * @param request passed to the participant's prepare, commit and rollback; at most 1 MiB when written
      * @return the branch ID
      * @throws IllegalArgumentException if no participant of that name is registered, or the request is too large
      */
-    default <Q> String enlist(ParticipantType<Q, Void> participant, Q request) {
-        return enlist(participant.name(), participant.request().write(request));
-    }
+    <Q> String enlist(ParticipantType<Q, Void> participant, Q request);
 }

@@ -94,11 +94,11 @@ abstract class CallerRules extends TryRules {
         Queue<Outcome<String>> inner = new ConcurrentLinkedQueue<>();
         Outcome<String> outer = tcc.begin(gid).timeout(patience()).run(tx -> {
             try {
-                inner.add(tcc.begin(gid + "-inner").run(nested -> enlist(nested, "two", PAYLOAD)));
+                inner.add(tcc.begin(gid + "-inner").run(nested -> nested.enlist(TWO, PAYLOAD)));
             } catch (InterruptedException e) {
                 throw new IllegalStateException(e);
             }
-            return enlist(tx, "one", PAYLOAD);
+            return tx.enlist(ONE, PAYLOAD);
         });
         assertThat(outer).isInstanceOf(Outcome.Committed.class);
         assertThat(inner).containsExactly(new Outcome.Joined<>(gid, "1"));
@@ -115,11 +115,11 @@ abstract class CallerRules extends TryRules {
         assertThatThrownBy(() -> tcc.begin(gid).timeout(patience()).run(tx -> {
                     try {
                         return tcc.begin(gid + "-inner").run(nested -> {
-                            enlist(nested, "two", PAYLOAD);
+                            nested.enlist(TWO, PAYLOAD);
                             throw new IllegalArgumentException("no more");
                         });
                     } catch (IllegalArgumentException e) {
-                        return enlist(tx, "one", PAYLOAD);
+                        return tx.enlist(ONE, PAYLOAD);
                     } catch (InterruptedException e) {
                         throw new IllegalStateException(e);
                     }
@@ -140,14 +140,14 @@ abstract class CallerRules extends TryRules {
                 ? ScriptedParticipant.never()
                 : Optional.empty());
         Outcome<String> outcome =
-                tcc.begin(gid).timeout(patience()).awaitPhase2(patience()).run(tx -> enlist(tx, "two", PAYLOAD));
+                tcc.begin(gid).timeout(patience()).awaitPhase2(patience()).run(tx -> tx.enlist(TWO, PAYLOAD));
         assertThat(outcome).isInstanceOf(Outcome.Committed.class);
         assertThat(two.effects(gid, CONFIRM)).isEqualTo(1);
         two.script(call -> call.operation() == CONFIRM ? ScriptedParticipant.never() : Optional.empty());
         assertThat(tcc.begin(gid + "-silent")
                         .timeout(patience())
                         .awaitPhase2(Duration.ofMillis(50))
-                        .run(tx -> enlist(tx, "two", PAYLOAD)))
+                        .run(tx -> tx.enlist(TWO, PAYLOAD)))
                 .as("the outcome after the maximum wait for phase two")
                 .isInstanceOf(Outcome.Committed.class);
     }
@@ -201,8 +201,8 @@ abstract class CallerRules extends TryRules {
                 .timeout(patience())
                 .run(
                         tx -> {
-                            enlist(tx, "one", PAYLOAD);
-                            enlist(tx, "two", PAYLOAD);
+                            tx.enlist(ONE, PAYLOAD);
+                            tx.enlist(TWO, PAYLOAD);
                             return "value";
                         },
                         (connection, value) -> work.run(connection));
@@ -226,7 +226,7 @@ abstract class CallerRules extends TryRules {
             do { // a slow machine may have no time for a call before the deadline
                 timeout = timeout.multipliedBy(2);
                 run = gid + "-" + timeout.toMillis() + id;
-                outcome = tcc.begin(run).timeout(timeout).run(tx -> enlist(tx, "two", PAYLOAD));
+                outcome = tcc.begin(run).timeout(timeout).run(tx -> tx.enlist(TWO, PAYLOAD));
             } while (two.deliveries(run, TRY) == 0);
             assertThat(outcome)
                     .isInstanceOfSatisfying(

@@ -105,7 +105,7 @@ public abstract class CoordinatorContract extends RunOnceRules {
                 .as("the decision stands")
                 .isTrue();
         String resolved = gid + "-resolved";
-        assertThat(tcc.begin(resolved).timeout(patience()).run(tx -> enlist(tx, "two", PAYLOAD)))
+        assertThat(tcc.begin(resolved).timeout(patience()).run(tx -> tx.enlist(TWO, PAYLOAD)))
                 .isInstanceOf(Outcome.Aborted.class);
         assertThat(tcc.outcome(resolved).orElseThrow().state()).isEqualTo(TxnState.ABORTED);
         await("the branch that was tried is cancelled", () -> two.effects(resolved, CANCEL) == 1);

@@ -1,5 +1,7 @@
 package io.coordkit.testkit.txn;
 
+import static io.coordkit.testkit.internal.RawType.raw;
+import io.coordkit.txn.ParticipantType;
 import static io.coordkit.txn.spi.Operation.CANCEL;
 import static io.coordkit.txn.spi.Operation.CONFIRM;
 import static io.coordkit.txn.spi.Operation.TRY;
@@ -11,7 +13,6 @@ import io.coordkit.txn.LogUnavailableException;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.Tcc;
-import io.coordkit.txn.TccTransaction;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -39,6 +40,8 @@ abstract class CoordinatorFixture {
     /** How long a test waits to see that a wrong call does not come. */
     static final Duration SETTLING = Duration.ofMillis(500);
 
+    static final ParticipantType<byte[], Void> ONE = raw("one");
+    static final ParticipantType<byte[], Void> TWO = raw("two");
     static final byte[] PAYLOAD = {1, 2, 3};
 
     final String gid = "Contract-" + UUID.randomUUID();
@@ -111,8 +114,8 @@ abstract class CoordinatorFixture {
 
     Outcome<String> run(Tcc tcc, Duration timeout) throws InterruptedException {
         return tcc.begin(gid).timeout(timeout).run(tx -> {
-            enlist(tx, "one", PAYLOAD);
-            enlist(tx, "two", PAYLOAD);
+            tx.enlist(ONE, PAYLOAD);
+            tx.enlist(TWO, PAYLOAD);
             return "value";
         });
     }
@@ -131,7 +134,7 @@ abstract class CoordinatorFixture {
             try {
                 return tcc.begin(id).timeout(patience()).run(tx -> {
                     for (String participant : participants) {
-                        enlist(tx, participant, PAYLOAD);
+                        tx.enlist(raw(participant), PAYLOAD);
                     }
                     return "value";
                 });
@@ -174,11 +177,6 @@ abstract class CoordinatorFixture {
                     new BranchCall(id, branch.id(), branch.participant(), TRY, 1, origin, branch.payload(), "");
             (branch.participant().equals("one") ? one : two).answer(tried);
         }
-    }
-
-    @SuppressWarnings("deprecation") // the contract also holds for participants without a type
-    static String enlist(TccTransaction tx, String participant, byte[] payload) {
-        return tx.enlist(participant, payload);
     }
 
     static TxnBranch branch(String id, String participant) {

@@ -33,7 +33,7 @@ abstract class LogOutageRules extends TakeoverRules {
             Tcc tcc = coordinator(log);
             String id = gid + "-" + fate;
             log.nextDecision(fate);
-            Outcome<String> outcome = tcc.begin(id).timeout(patience()).run(tx -> enlist(tx, "one", PAYLOAD));
+            Outcome<String> outcome = tcc.begin(id).timeout(patience()).run(tx -> tx.enlist(ONE, PAYLOAD));
             assertThat(outcome).isInstanceOf(Outcome.Unknown.class);
             await(
                     id + " settled",
@@ -55,7 +55,7 @@ abstract class LogOutageRules extends TakeoverRules {
     private boolean isRefused(Tcc tcc, List<String> unknown) {
         String id = gid + "-probe-" + probes.incrementAndGet();
         try {
-            Outcome<String> outcome = tcc.begin(id).timeout(patience()).run(tx -> enlist(tx, "one", PAYLOAD));
+            Outcome<String> outcome = tcc.begin(id).timeout(patience()).run(tx -> tx.enlist(ONE, PAYLOAD));
             if (outcome instanceof Outcome.Unknown) {
                 unknown.add(id);
             }

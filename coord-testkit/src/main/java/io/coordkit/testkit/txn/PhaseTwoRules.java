@@ -119,7 +119,7 @@ abstract class PhaseTwoRules extends CallerRules {
                 .containsExactly("one");
 
         String alone = gid + "-alone";
-        assertThat(tcc.begin(alone).timeout(patience()).run(tx -> enlist(tx, "two", PAYLOAD)))
+        assertThat(tcc.begin(alone).timeout(patience()).run(tx -> tx.enlist(TWO, PAYLOAD)))
                 .isInstanceOf(Outcome.Committed.class);
         await(
                 "the transaction is finished",
@@ -166,9 +166,9 @@ abstract class PhaseTwoRules extends CallerRules {
             invalid.put(id, each);
             Outcome<String> outcome = tcc.begin(id).timeout(patience()).run(tx -> {
                 for (int i = 1; i < branches; i++) {
-                    enlist(tx, "two", PAYLOAD);
+                    tx.enlist(TWO, PAYLOAD);
                 }
-                return enlist(tx, "two", PAYLOAD);
+                return tx.enlist(TWO, PAYLOAD);
             });
             assertThat(outcome).as("%s", each).isInstanceOf(Outcome.Committed.class);
             await(each + ": all are confirmed", () -> two.effects(id, CONFIRM) == branches);

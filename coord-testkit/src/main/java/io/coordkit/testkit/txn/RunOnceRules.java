@@ -47,7 +47,7 @@ abstract class RunOnceRules extends LogOutageRules {
         String lost = gid + "-lost";
         log.nextDecision(Fate.WRITTEN);
         assertThat(tcc.runOnce(
-                        lost, wait, () -> tcc.begin(lost).timeout(patience()).run(tx -> enlist(tx, "one", PAYLOAD))))
+                        lost, wait, () -> tcc.begin(lost).timeout(patience()).run(tx -> tx.enlist(ONE, PAYLOAD))))
                 .isInstanceOf(Outcome.Committed.class);
     }
 }

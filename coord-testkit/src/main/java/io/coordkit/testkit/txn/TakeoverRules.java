@@ -59,8 +59,8 @@ abstract class TakeoverRules extends PhaseTwoRules {
         Thread caller = new Thread(() -> {
             try {
                 answer.complete(first.begin(key).timeout(patience()).run(tx -> {
-                    enlist(tx, "one", PAYLOAD);
-                    return enlist(tx, "two", PAYLOAD);
+                    tx.enlist(ONE, PAYLOAD);
+                    return tx.enlist(TWO, PAYLOAD);
                 }));
             } catch (RuntimeException | InterruptedException e) {
                 answer.completeExceptionally(e);
@@ -146,7 +146,7 @@ abstract class TakeoverRules extends PhaseTwoRules {
         tcc.close();
         assertThat(answer.get(patience().toSeconds(), TimeUnit.SECONDS)).isInstanceOf(Outcome.Aborted.class);
         assertThat(log.status(gid).orElseThrow().state()).isEqualTo(TxnState.ABORTING);
-        assertThatThrownBy(() -> tcc.begin(gid + "-2").run(tx -> enlist(tx, "one", PAYLOAD)))
+        assertThatThrownBy(() -> tcc.begin(gid + "-2").run(tx -> tx.enlist(ONE, PAYLOAD)))
                 .isInstanceOf(IllegalStateException.class);
         one.removeScript();
         coordinator("second", log, Map.of("one", one, "two", two));

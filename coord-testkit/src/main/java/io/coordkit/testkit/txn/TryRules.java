@@ -1,5 +1,6 @@
 package io.coordkit.testkit.txn;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static io.coordkit.txn.spi.Operation.CANCEL;
 import static io.coordkit.txn.spi.Operation.CONFIRM;
 import static io.coordkit.txn.spi.Operation.TRY;
@@ -109,7 +110,7 @@ abstract class TryRules extends CoordinatorFixture {
 
     private long triesUntil(Duration timeout, Tcc tcc) throws InterruptedException {
         String late = gid + "-late-" + timeout.toMillis();
-        assertThat(tcc.begin(late).timeout(timeout).run(tx -> enlist(tx, "two", PAYLOAD)))
+        assertThat(tcc.begin(late).timeout(timeout).run(tx -> tx.enlist(TWO, PAYLOAD)))
                 .isInstanceOf(Outcome.Aborted.class);
         return two.deliveries(late, TRY);
     }
@@ -134,7 +135,7 @@ abstract class TryRules extends CoordinatorFixture {
         });
         Tcc tcc = coordinator(log);
         run(tcc);
-        tcc.begin(gid + "-refused").timeout(patience()).run(tx -> enlist(tx, "two", PAYLOAD));
+        tcc.begin(gid + "-refused").timeout(patience()).run(tx -> tx.enlist(TWO, PAYLOAD));
         await("both reached their second phase", () -> checked.get() >= 2);
         assertThat(early).isEmpty();
     }
@@ -149,9 +150,9 @@ abstract class TryRules extends CoordinatorFixture {
         Tcc other = coordinator("second", log, Map.of("one", one, "two", two));
         assertThat(run(other)).isEqualTo(first);
         Outcome<String> more = other.begin(gid).timeout(patience()).run(tx -> {
-            enlist(tx, "one", OTHER_PAYLOAD);
-            enlist(tx, "two", PAYLOAD);
-            enlist(tx, "two", PAYLOAD);
+            tx.enlist(ONE, OTHER_PAYLOAD);
+            tx.enlist(TWO, PAYLOAD);
+            tx.enlist(TWO, PAYLOAD);
             return "value";
         });
         assertThat(more).as("outcome with an additional branch").isEqualTo(first);
@@ -169,10 +170,10 @@ abstract class TryRules extends CoordinatorFixture {
     final void T50_otherWorkUnderACommittedGid_isCancelled_andNotReportedAsCommitted() throws Exception {
         TxnLog log = log();
         Tcc tcc = coordinator(log);
-        tcc.begin(gid).timeout(patience()).run(tx -> enlist(tx, "one", PAYLOAD));
+        tcc.begin(gid).timeout(patience()).run(tx -> tx.enlist(ONE, PAYLOAD));
         awaitState(log, TxnState.COMMITTED);
 
-        Outcome<String> other = tcc.begin(gid).timeout(patience()).run(tx -> enlist(tx, "two", PAYLOAD));
+        Outcome<String> other = tcc.begin(gid).timeout(patience()).run(tx -> tx.enlist(TWO, PAYLOAD));
 
         assertThat(other).isInstanceOf(Outcome.Unknown.class);
         await("the other work is cancelled", () -> two.effects(gid, CANCEL) == 1);
@@ -217,11 +218,11 @@ abstract class TryRules extends CoordinatorFixture {
         TxnLog log = log();
         Tcc tcc = coordinator(log);
         assertThatThrownBy(() -> tcc.begin(gid).run(tx -> {
-                    enlist(tx, "one", PAYLOAD);
+                    tx.enlist(ONE, PAYLOAD);
                     throw new UnsupportedOperationException("as asked");
                 }))
                 .isInstanceOf(UnsupportedOperationException.class);
-        assertThatThrownBy(() -> tcc.begin(gid).run(tx -> enlist(tx, "nobody", PAYLOAD)))
+        assertThatThrownBy(() -> tcc.begin(gid).run(tx -> tx.enlist(raw("nobody"), PAYLOAD)))
                 .isInstanceOf(IllegalArgumentException.class)
                 .hasMessageContaining("nobody");
         for (Duration bad : List.of(Duration.ZERO, Duration.ofHours(2))) {

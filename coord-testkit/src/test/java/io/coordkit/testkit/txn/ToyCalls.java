@@ -76,9 +76,9 @@ record ToyCalls(TxnLog log, Map<String, BranchEndpoint> participants, Fault faul
         }
 
         @Override
-        public String enlist(String participant, byte[] payload) {
+        public <Q> String enlist(ParticipantType<Q, ?> participant, Q request) {
             branches++;
-            enlisted.add(new TxnBranch(Integer.toString(branches), participant, Payload.of(payload)));
+            enlisted.add(new TxnBranch(Integer.toString(branches), participant.name(), Payload.of(participant.request().write(request))));
             return Integer.toString(branches);
         }
 

@@ -1,5 +1,6 @@
 package io.coordkit.testkit.txn;
 
+import io.coordkit.txn.ParticipantType;
 import static io.coordkit.testkit.txn.CoordinatorFault.*;
 
 import io.coordkit.txn.LocalWork;
@@ -644,12 +645,12 @@ final class ToyCoordinator implements Tcc {
         }
 
         @Override
-        public String enlist(String participant, byte[] payload) {
-            if (!participants.containsKey(participant)) {
-                throw new IllegalArgumentException("no participant " + participant);
+        public <Q> String enlist(ParticipantType<Q, ?> participant, Q request) {
+            if (!participants.containsKey(participant.name())) {
+                throw new IllegalArgumentException("no participant " + participant.name());
             }
             String id = Integer.toString(list.size() + 1);
-            list.add(new TxnBranch(id, participant, Payload.of(payload)));
+            list.add(new TxnBranch(id, participant.name(), Payload.of(participant.request().write(request))));
             return id;
         }
     }

@@ -1,5 +1,9 @@
 package io.coordkit.sql;
 
+import io.coordkit.internal.sql.QualifiedTable;
+import java.util.Optional;
+import io.coordkit.internal.sql.TableCatalog;
+import io.coordkit.internal.sql.Statements;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -49,7 +53,8 @@ class ExistingTableTest {
     }
 
     private static void ensure(Connection connection) throws SQLException {
-        SqlSchema.ensure(connection, TABLE, SqlWorkerLeases.class);
+        Statements sql = Statements.on(connection);
+        TableCatalog.of(sql, Optional.empty()).ensure(sql, TABLE, SqlWorkerLeases.class);
     }
 
     /** Expects a refusal with these texts. Then runs the statement at the end of the message and expects success. */
@@ -207,13 +212,15 @@ class ExistingTableTest {
             run(
                     connection,
                     "CREATE TABLE t (a INT, b INT UNSIGNED, c BIGINT UNSIGNED, d DECIMAL(5), e SMALLINT, f DOUBLE)");
+Statements sql = Statements.on(connection);
+QualifiedTable table = TableCatalog.of(sql, Optional.empty()).find(sql, "t");
 
-            assertThat(SqlSchema.largest(connection, "t", "a")).isEqualTo(Integer.MAX_VALUE);
-            assertThat(SqlSchema.largest(connection, "t", "b")).isEqualTo(4_294_967_295L);
-            assertThat(SqlSchema.largest(connection, "t", "c")).isEqualTo(Long.MAX_VALUE);
-            assertThat(SqlSchema.largest(connection, "t", "d")).isEqualTo(99_999);
-            assertThat(SqlSchema.largest(connection, "t", "e")).isEqualTo(Short.MAX_VALUE);
-            assertThat(SqlSchema.largest(connection, "t", "f")).isEqualTo(1L << 53);
+            assertThat(TableCatalog.largest(sql, table, "a")).isEqualTo(Integer.MAX_VALUE);
+            assertThat(TableCatalog.largest(sql, table, "b")).isEqualTo(4_294_967_295L);
+            assertThat(TableCatalog.largest(sql, table, "c")).isEqualTo(Long.MAX_VALUE);
+            assertThat(TableCatalog.largest(sql, table, "d")).isEqualTo(99_999);
+            assertThat(TableCatalog.largest(sql, table, "e")).isEqualTo(Short.MAX_VALUE);
+            assertThat(TableCatalog.largest(sql, table, "f")).isEqualTo(1L << 53);
         }
     }
 }

@@ -1,5 +1,8 @@
 package io.coordkit.sql;
 
+import java.util.Optional;
+import io.coordkit.internal.sql.TableCatalog;
+import io.coordkit.internal.sql.Statements;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -42,7 +45,8 @@ class PostgreSqlTablesTest {
     }
 
     private static void ensure(Connection connection) throws SQLException {
-        SqlSchema.ensure(connection, TABLE, SqlWorkerLeases.class);
+        Statements sql = Statements.on(connection);
+        TableCatalog.of(sql, Optional.empty()).ensure(sql, TABLE, SqlWorkerLeases.class);
     }
 
     @ParameterizedTest

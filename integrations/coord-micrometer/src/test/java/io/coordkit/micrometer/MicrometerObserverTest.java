@@ -1,5 +1,6 @@
 package io.coordkit.micrometer;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.config.Settings;
@@ -127,7 +128,7 @@ class MicrometerObserverTest {
                         .open()) {
             for (String gid : new String[] {"sold", "refused"}) {
                 Outcome<String> outcome =
-                        tcc.begin(gid).timeout(LONG).awaitPhase2(LONG).run(tx -> tx.enlist("stock", new byte[0]));
+                        tcc.begin(gid).timeout(LONG).awaitPhase2(LONG).run(tx -> tx.enlist(raw("stock"), new byte[0]));
                 assertThat(outcome.gid()).isEqualTo(gid);
             }
         }

@@ -54,12 +54,6 @@ enum OpenInView {
             return tx.gid();
         }
 
-        @SuppressWarnings("deprecation") // released
-        @Override
-        public String enlist(String participant, byte[] payload) {
-            return tx.enlist(participant, payload);
-        }
-
         @Override
         public <Q> String enlist(ParticipantType<Q, ?> participant, Q request) {
             return tx.enlist(participant, request);

@@ -1,5 +1,6 @@
 package io.coordkit.runner;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.coordkit.saga.SagaState;
@@ -35,7 +36,7 @@ enum Place {
                     .begin(id)
                     .timeout(Shop.MAX_WAIT)
                     .run(
-                            tx -> tx.enlist("willing", new byte[0]),
+                            tx -> tx.enlist(raw("willing"), new byte[0]),
                             (connection, branch) -> shop.runScript(id, connection))
                     .orElseThrow();
         }

@@ -1,5 +1,6 @@
 package io.coordkit.runner;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -426,7 +427,7 @@ class RunnerSurroundingsTest {
                                 .tcc()
                                 .begin("leaves")
                                 .timeout(Shop.MAX_WAIT)
-                                .run(tx -> tx.enlist("stock", Codec.text().write("leaves")))))
+                                .run(tx -> tx.enlist(raw("stock"), Codec.text().write("leaves")))))
                         .isNull());
 
         assertThat(failure)
@@ -518,7 +519,7 @@ class RunnerSurroundingsTest {
                                     .tcc()
                                     .begin(local.id())
                                     .timeout(Shop.MAX_WAIT)
-                                    .run(tx -> tx.enlist("stock", Codec.text().write(local.id())))
+                                    .run(tx -> tx.enlist(raw("stock"), Codec.text().write(local.id())))
                                     .orElseThrow();
                             local.assertEffects(1);
                         })));

@@ -1,5 +1,7 @@
 package io.coordkit.sagas;
 
+import io.coordkit.txn.tcc.TccSteps;
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
@@ -17,7 +19,6 @@ import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnOrigin;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.TccCoordinator;
-import io.coordkit.txn.tcc.TccParticipant;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -128,12 +129,16 @@ class ApplicationStartTest {
     }
 
     private GuardedParticipant participant(ApplicationContext context) {
-        TccParticipant.Step<byte[]> step = (handle, call, payload) -> {
-            heard.add(call.operation() + " " + TransactionSynchronizationManager.isActualTransactionActive());
+        TccSteps.End<byte[], Void> end = (step, request, none) -> {
+            heard.add(step.call().operation() + " " + TransactionSynchronizationManager.isActualTransactionActive());
             context.publishEvent("event");
         };
+        TccSteps<byte[], Void> steps = TccSteps.of((step, request) -> {
+            end.run(step, request, null);
+            return null;
+        }, end, end);
         return GuardedParticipant.on(
-                        context.getBean(DataSource.class), TccParticipant.of(step, step, step), bytes -> bytes)
+                        context.getBean(DataSource.class), raw("stock"), steps)
                 .asksNobody()
                 .open();
     }
@@ -174,7 +179,7 @@ class ApplicationStartTest {
                     tcc.begin("seed")
                             .timeout(RunningApplication.MAX_WAIT)
                             .awaitPhase2(RunningApplication.MAX_WAIT)
-                            .run(tx -> tx.enlist("stock", new byte[0]))
+                            .run(tx -> tx.enlist(raw("stock"), new byte[0]))
                             .orElseThrow();
                 }
             });

@@ -1,5 +1,6 @@
 package io.coordkit.spring;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.testkit.server.Servers;
@@ -95,7 +96,7 @@ class BranchTracesTest {
                     .run(context -> context.getBean(Tcc.class)
                             .begin("traced")
                             .awaitPhase2(Duration.ofMinutes(1))
-                            .run(tx -> tx.enlist("stock", new byte[0])));
+                            .run(tx -> tx.enlist(raw("stock"), new byte[0])));
         } finally {
             MDC.clear();
             channel.shutdownNow();

@@ -1,5 +1,6 @@
 package io.coordkit.spring;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -192,7 +193,7 @@ class CallerRollbackTest {
                         "interrupted",
                         () -> run("interrupted", tx -> {
                             Thread.currentThread().interrupt();
-                            return tx.enlist("silent", new byte[0]);
+                            return tx.enlist(raw("silent"), new byte[0]);
                         })))
                 .isInstanceOf(InterruptedException.class);
         assertThat(isStored("interrupted")).isFalse();

@@ -1,5 +1,6 @@
 package io.coordkit.spring;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static java.util.Objects.requireNonNull;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -186,7 +187,7 @@ class EndpointTest {
                         "coordkit.tcc.max-attempts=1")
                 .run(context -> {
                     Tcc tcc = context.getBean(Tcc.class);
-                    tcc.begin("stuck").run(tx -> tx.enlist("stock", new byte[0]));
+                    tcc.begin("stuck").run(tx -> tx.enlist(raw("stock"), new byte[0]));
                     Patiently.await(
                             "the coordinator gives up",
                             MAX_WAIT,

@@ -1,5 +1,6 @@
 package io.coordkit.spring;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatNoException;
 
@@ -51,7 +52,7 @@ class PropertyNamesTest {
                         "coordkit.tcc.log=" + Servers.shared().h2().createDatabase("participants"),
                         "coordkit.tcc.participants.stock_EU=app:stock")
                 .run(context -> assertThat(
-                                context.getBean(Tcc.class).begin("named").run(tx -> tx.enlist("stock_EU", new byte[0])))
+                                context.getBean(Tcc.class).begin("named").run(tx -> tx.enlist(raw("stock_EU"), new byte[0])))
                         .isInstanceOf(Outcome.Committed.class));
     }
 

@@ -1,5 +1,6 @@
 package io.coordkit.spring;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.coordkit.id.IdGenerator;
@@ -112,7 +113,7 @@ class Shop {
             long id = ids.next();
             database.update("INSERT INTO orders VALUES (?)", id);
             return tcc.begin("order-" + id).run(tx -> {
-                tx.enlist("stock", content.getBytes(UTF_8));
+                tx.enlist(raw("stock"), content.getBytes(UTF_8));
                 return id;
             });
         }

@@ -1,5 +1,6 @@
 package io.coordkit.spring;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.id.IdGenerator;
@@ -128,7 +129,7 @@ class ShutdownTest {
                             context,
                             () -> tcc.begin("last-" + ids.next())
                                     .timeout(MAX_WAIT)
-                                    .run(tx -> tx.enlist("stock", new byte[0]))
+                                    .run(tx -> tx.enlist(raw("stock"), new byte[0]))
                                     .orElseThrow());
                     context.close();
                     assertThat(job).succeedsWithin(MAX_WAIT).isEqualTo(true);
@@ -163,7 +164,7 @@ class ShutdownTest {
                             context,
                             () -> tcc.begin("last")
                                     .timeout(MAX_WAIT.dividedBy(2))
-                                    .run(tx -> tx.enlist("stock", new byte[0]))
+                                    .run(tx -> tx.enlist(raw("stock"), new byte[0]))
                                     .orElseThrow());
                     context.close();
                     assertThat(job).succeedsWithin(MAX_WAIT).isEqualTo(true);

@@ -1,5 +1,6 @@
 package io.coordkit.spring;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -181,7 +182,7 @@ class StarterTest {
                     .getBean(Tcc.class)
                     .begin("traced")
                     .awaitPhase2(MAX_WAIT)
-                    .run(tx -> tx.enlist("inventory", new byte[0]));
+                    .run(tx -> tx.enlist(raw("inventory"), new byte[0]));
         } finally {
             MDC.clear();
         }
@@ -262,7 +263,7 @@ class StarterTest {
 
     private static void refused(String gid) {
         try {
-            assertThat(application.getBean(Tcc.class).begin(gid).run(tx -> tx.enlist("stock", new byte[0])))
+            assertThat(application.getBean(Tcc.class).begin(gid).run(tx -> tx.enlist(raw("stock"), new byte[0])))
                     .isInstanceOf(Outcome.Aborted.class);
         } catch (InterruptedException e) {
             throw new IllegalStateException(e);
@@ -298,7 +299,7 @@ class StarterTest {
     void runOnce_rollsBackAfterAnUnknownOutcome_unlessItFindsTheCommit() {
         Tcc tcc = application.getBean(Tcc.class);
         sales().inTransaction(() -> once(-21, "once-found", MAX_WAIT, () -> {
-            tcc.begin("once-found").timeout(MAX_WAIT).run(tx -> tx.enlist("stock", new byte[1]));
+            tcc.begin("once-found").timeout(MAX_WAIT).run(tx -> tx.enlist(raw("stock"), new byte[1]));
             return unknown("once-found");
         }));
         assertThat(orders(-21)).isEqualTo(1);

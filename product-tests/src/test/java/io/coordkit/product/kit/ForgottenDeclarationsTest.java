@@ -1,5 +1,6 @@
 package io.coordkit.product.kit;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static io.coordkit.product.fixtures.Bookshop.MAX_WAIT;
 import static io.coordkit.product.fixtures.Bookshop.PACKER;
 import static io.coordkit.product.fixtures.Bookshop.STOCK;
@@ -42,7 +43,7 @@ class ForgottenDeclarationsTest {
         try (Coordkit kit =
                 Coordkit.on(shop.pool).participant(STOCK, Bookshop.stock()).open()) {
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> kit.tcc().begin("order-1").run(tx -> tx.enlist("wallet", new byte[0])))
+                    .isThrownBy(() -> kit.tcc().begin("order-1").run(tx -> tx.enlist(raw("wallet"), new byte[0])))
                     .withMessage("This service has no participant 'wallet', only [stock]. Add it with"
                             + " Coordkit.on(...).participant(...). In Spring, define a bean with @Participant, or set"
                             + " coordkit.tcc.participants.wallet to the URL of its service");
@@ -53,7 +54,7 @@ class ForgottenDeclarationsTest {
     void participantAndDatabaseOfTwoPhaseCommit() {
         try (Coordkit kit = Coordkit.on(shop.pool).open()) {
             assertThatIllegalArgumentException()
-                    .isThrownBy(() -> kit.twoPhase().begin("order-1").run(tx -> tx.enlist("stock", new byte[0])))
+                    .isThrownBy(() -> kit.twoPhase().begin("order-1").run(tx -> tx.enlist(raw("stock"), new byte[0])))
                     .withMessageContainingAll(
                             "no participant 'stock'",
                             "Coordkit.on(...).participant(...)",

@@ -1,5 +1,7 @@
 package io.coordkit.product.pool;
 
+import io.coordkit.txn.tcc.TccSteps;
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.id.IdGenerator;
@@ -14,7 +16,6 @@ import io.coordkit.txn.Tcc;
 import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.TccCoordinator;
-import io.coordkit.txn.tcc.TccParticipant;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -76,9 +77,13 @@ class TenantsTest {
 
     @Test
     void coordinatorAndParticipant_useTheTenantOfTheOpener() throws Exception {
-        TccParticipant.Step<String> step = (db, call, payload) -> db.execute("SELECT 1");
+        TccSteps.End<byte[], Void> end = (step, request, none) -> step.handle().execute("SELECT 1");
+        TccSteps<byte[], Void> steps = TccSteps.of((step, request) -> {
+            end.run(step, request, null);
+            return null;
+        }, end, end);
         try (GuardedParticipant stock = GuardedParticipant.on(
-                                database, TccParticipant.of(step, step, step), bytes -> "")
+                                database, raw("stock"), steps)
                         .asksNobody()
                         .open();
                 Tcc tcc = TccCoordinator.builder()
@@ -93,7 +98,7 @@ class TenantsTest {
                         .awaitPhase2(WAIT)
                         .run(
                                 tx -> {
-                                    tx.enlist("stock", new byte[0]);
+                                    tx.enlist(raw("stock"), new byte[0]);
                                     return "order";
                                 },
                                 (connection, value) -> {});

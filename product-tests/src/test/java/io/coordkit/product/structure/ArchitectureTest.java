@@ -70,9 +70,7 @@ class ArchitectureTest {
                 || access.getTarget().getFullName().matches(".*Jdbi.(create|open)\\((javax.sql|java.lang.String).*"));
 
         assertThat(borrowers)
-                .isNotEmpty()
-                .filteredOn(name -> !name.startsWith("jdbc.internal."))
-                .containsExactly("txn.core.BoundedConnections"); // released, and used by nothing
+                .isNotEmpty().allMatch(name -> name.startsWith("jdbc.internal."));
     }
 
     @Test
@@ -92,7 +90,7 @@ class ArchitectureTest {
                 || (access instanceof JavaFieldAccess && calls(access, DatabaseKind.class, ".*")));
 
         assertThat(knowing)
-                .filteredOn(name -> !name.matches("internal\\.sql\\.\\w*Dialect|sql\\.(DatabaseKind|SqlDialect)"))
+                .filteredOn(name -> !name.matches("internal\\.sql\\.\\w*Dialect|sql\\.DatabaseKind"))
                 // Each of these names its own kind.
                 .filteredOn(name -> !name.matches("txn\\.twophase\\.internal\\.database\\.\\w+Xa"))
                 .containsExactly(

@@ -17,7 +17,6 @@ class ClassNamesTest {
     private static final Path ROOT = Path.of("..");
     private static final Pattern MODULE = Pattern.compile("<module>(?!benchmarks|examples|samples)(.+)</module>");
     private static final Set<String> ALLOWED_TWICE = Set.of(
-            "CommitBlocker.java", // a released method has a parameter of the older type
             "HealthAutoConfiguration.java"); // one for each version of Spring Boot
 
     @Test

@@ -1,5 +1,6 @@
 package outside;
 
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.ConfigurationException;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
@@ -82,7 +83,7 @@ public final class Main {
         settings.put("coordkit.tcc.participants.stock", "grpc://127.0.0.1:" + server.getPort());
         try (Coordkit kit = Coordkit.open(CoordkitConfig.fromMap(settings))) {
             Outcome<String> outcome = kit.tcc().begin("order-1").run(tx -> {
-                tx.enlist("stock", new byte[0]);
+                tx.enlist(ParticipantType.of("stock", Codec.bytes()), new byte[0]);
                 return "sold";
             });
             if (!(outcome instanceof Outcome.Committed)) {

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.CoordException.Kind;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Remedy;
@@ -76,9 +77,10 @@ public final class XaTransaction implements TwoPhaseTransaction {
         return branches.gid();
     }
 
-    @SuppressWarnings("deprecation") // released
     @Override
-    public String enlist(String participant, byte[] payload) {
+    public <Q> String enlist(ParticipantType<Q, Void> type, Q request) {
+        String participant = type.name();
+        byte[] payload = type.request().write(request);
         if (databases.containsKey(participant)) {
             throw new IllegalArgumentException(
                     "participant must be a remote participant, but '" + LogText.excerpt(participant)

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -172,7 +173,7 @@ class CommitWaitTest extends TwoPhaseFixture {
         open(patient().participant("remote", silentInPhaseTwo))
                 .begin(gid)
                 .timeout(FOR_EVER)
-                .run(tx -> both(tx) + tx.enlist("remote", new byte[0]))
+                .run(tx -> both(tx) + tx.enlist(raw("remote"), new byte[0]))
                 .orElseThrow();
 
         assertThat(items(stock)).containsExactly("b");

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static io.coordkit.txn.twophase.TestShop.MAX_WAIT;
 import static io.coordkit.txn.twophase.TestShop.call;
 import static io.coordkit.txn.twophase.TestShop.insert;
@@ -75,7 +76,7 @@ class DivergenceTest {
     @Test
     void whenACoordinatorCancelsTheBranch_theTransactionNeedsAttention() throws Exception {
         commitAloneAndAbort();
-        assertThat(coordinator.begin("wrong").threePhase().run(tx -> tx.enlist("shop", new byte[1])))
+        assertThat(coordinator.begin("wrong").threePhase().run(tx -> tx.enlist(raw("shop"), new byte[1])))
                 .isInstanceOf(Outcome.Aborted.class);
         assertListedUntilForced();
     }

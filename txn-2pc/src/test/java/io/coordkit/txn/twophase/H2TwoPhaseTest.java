@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -109,7 +110,7 @@ class H2TwoPhaseTest extends TwoPhaseContract {
                 try (Statement statement = tx.connection("shop").createStatement()) {
                     statement.executeUpdate("INSERT INTO coordkit_xa_resource VALUES ('written', 'x')");
                 }
-                return tx.enlist("remote", new byte[1]);
+                return tx.enlist(raw("remote"), new byte[1]);
             };
             assertThatThrownBy(() -> coordinator
                             .begin("large")

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static io.coordkit.txn.twophase.TestShop.MAX_WAIT;
 import static io.coordkit.txn.twophase.TestShop.insert;
 import static io.coordkit.txn.twophase.TestShop.write;
@@ -82,7 +83,7 @@ class HotRowsTest {
 
     private static TwoPhaseBody<String> enlisting(List<String> participants) {
         return tx -> {
-            participants.forEach(name -> tx.enlist(name, new byte[1]));
+            participants.forEach(name -> tx.enlist(raw(name), new byte[1]));
             return "done";
         };
     }
@@ -141,7 +142,7 @@ class HotRowsTest {
                 coordinator().database(XaDatabase.of("shop", stock.source())).participant("first", afterDatabase));
 
         assertThat(inOrder(coordinator).awaitPhase2(MAX_WAIT).run(tx -> {
-                    tx.enlist("first", new byte[1]);
+                    tx.enlist(raw("first"), new byte[1]);
                     return write(tx, insert("a"));
                 }))
                 .isInstanceOf(Outcome.Committed.class);

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static io.coordkit.txn.twophase.TestShop.MAX_WAIT;
 import static io.coordkit.txn.twophase.TestShop.run;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -100,7 +101,7 @@ class LastResourceFailoverTest extends LastResourceFixture {
         TwoPhase first = open(builder()
                 .participant("remote", call -> call.operation() == Operation.TRY ? yes : new CompletableFuture<>()));
         Outcome<String> outcome = first.begin("a").timeout(MAX_WAIT).run(tx -> {
-            tx.enlist("remote", new byte[0]);
+            tx.enlist(raw("remote"), new byte[0]);
             return both("a", NO_WAIT_AND_NO_WARNING).run(tx);
         });
 

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.internal.sql.SqlFailureKind;
@@ -62,7 +63,7 @@ abstract class LockingRules extends VisibleCommitRules {
         coordinator
                 .begin(gid + "-participant")
                 .timeout(MAX_WAIT)
-                .run(tx -> lock(tx) + tx.enlist("remote", new byte[0]))
+                .run(tx -> lock(tx) + tx.enlist(raw("remote"), new byte[0]))
                 .orElseThrow();
 
         assertThat(wasLocked).hasSizeGreaterThan(1).containsOnly(true);

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static io.coordkit.txn.twophase.TestShop.run;
 import static java.util.concurrent.CompletableFuture.completedStage;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -145,7 +146,7 @@ class MySqlLastResourceTest extends MySqlLastResourceFixture {
 
         assertCommitted(run(coordinator, "a", both("a", note)), true);
         assertCommitted(run(coordinator, "b", both("b", note)), true);
-        assertThat(run(coordinator, "c", tx -> both("c").run(tx) + tx.enlist("unwilling", new byte[0])))
+        assertThat(run(coordinator, "c", tx -> both("c").run(tx) + tx.enlist(raw("unwilling"), new byte[0])))
                 .isInstanceOf(Outcome.Aborted.class);
         assertCommitted(run(coordinator, "b", both("again")), true);
         assertCommitted(run(coordinator, "d", both("d", note)), true);
@@ -219,7 +220,7 @@ class MySqlLastResourceTest extends MySqlLastResourceFixture {
         Future<Outcome<String>> unused = LastResourceFixture.inBackground(() -> coordinator
                 .begin("a")
                 .timeout(LEASE)
-                .run(tx -> both("again").run(tx) + tx.enlist("remote", new byte[0])));
+                .run(tx -> both("again").run(tx) + tx.enlist(raw("remote"), new byte[0])));
         long since = frozen.get();
         Patiently.await(
                 "the insert has run",
@@ -257,7 +258,7 @@ class MySqlLastResourceTest extends MySqlLastResourceFixture {
         Future<Outcome<String>> unused = LastResourceFixture.inBackground(() -> coordinator
                 .begin(shop.name())
                 .timeout(LEASE)
-                .run(tx -> both("a").run(tx) + tx.enlist("remote", new byte[0])));
+                .run(tx -> both("a").run(tx) + tx.enlist(raw("remote"), new byte[0])));
         long since = frozen.get();
 
         assertWritten("a", false);

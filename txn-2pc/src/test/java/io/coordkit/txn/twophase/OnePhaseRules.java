@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -44,7 +45,7 @@ abstract class OnePhaseRules extends TwoPhaseRecoveryRules {
                         tx -> {
                             insert(tx, "orders", item);
                             insert(tx, "stock", item);
-                            tx.enlist("shop", (refused ? "no" : "yes").getBytes(StandardCharsets.UTF_8));
+                            tx.enlist(raw("shop"), (refused ? "no" : "yes").getBytes(StandardCharsets.UTF_8));
                             return item;
                         },
                         (connection, value) -> {

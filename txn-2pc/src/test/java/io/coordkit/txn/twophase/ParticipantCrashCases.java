@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.testkit.Crowd;
@@ -271,7 +272,7 @@ abstract class ParticipantCrashCases extends CrashCases {
             try {
                 return call.run(tx -> {
                     for (int i = 0; i < services.size(); i++) {
-                        tx.enlist("db" + i, payload(scenario.isRefused() && i == services.size() - 1));
+                        tx.enlist(raw("db" + i), payload(scenario.isRefused() && i == services.size() - 1));
                     }
                     return "value";
                 });

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static io.coordkit.txn.twophase.TestShop.MAX_WAIT;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.MINUTES;
@@ -165,7 +166,7 @@ final class PausedTransfers implements AutoCloseable {
             if (protocol == Protocol.ONE_PHASE || protocol == Protocol.TWO_PHASE) {
                 credit(tx.connection("north"), account);
             } else {
-                tx.enlist("remote", String.valueOf(account).getBytes(UTF_8));
+                tx.enlist(raw("remote"), String.valueOf(account).getBytes(UTF_8));
             }
             if (protocol.debitsSouth()) {
                 execute(tx.connection("south"), add(account, -70));

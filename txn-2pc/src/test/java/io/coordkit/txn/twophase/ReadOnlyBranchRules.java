@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -61,7 +62,7 @@ abstract class ReadOnlyBranchRules extends OnePhaseRules {
                         .run(tx -> {
                             tx.readOnly("stock");
                             insert(tx, "orders", "a");
-                            tx.enlist("shop", new byte[0]);
+                            tx.enlist(raw("shop"), new byte[0]);
                             return read(tx, "stock", refusesWrites() ? readersLock() : "");
                         });
             } catch (InterruptedException e) {

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static io.coordkit.txn.twophase.TestShop.MAX_WAIT;
 import static io.coordkit.txn.twophase.TestShop.insert;
 import static io.coordkit.txn.twophase.TestShop.run;
@@ -104,20 +105,20 @@ class RepeatedGidTest {
         TwoPhase coordinator = shop.open(shop.builder(XaDatabase.of("shop", shop.source()), onePhase)
                 .participant("sale", willing)
                 .participant("refund", willing));
-        run(coordinator, "one", tx -> tx.enlist("sale", new byte[0])).orElseThrow();
+        run(coordinator, "one", tx -> tx.enlist(raw("sale"), new byte[0])).orElseThrow();
         run(coordinator, "two", tx -> write(tx, insert("a"))).orElseThrow();
 
         assertOtherWork(run(coordinator, "one", tx -> write(tx, insert("b"))), "[sale] instead of [shop]");
         assertOtherWork(run(coordinator, "one", tx -> write(tx, insert("a"))), "[sale] instead of [shop]");
-        assertOtherWork(coordinator.begin("one").threePhase().run(tx -> tx.enlist("refund", new byte[0])), "[refund]");
+        assertOtherWork(coordinator.begin("one").threePhase().run(tx -> tx.enlist(raw("refund"), new byte[0])), "[refund]");
         assertOtherWork(
                 run(coordinator, "two", tx -> {
-                    tx.enlist("refund", new byte[0]);
+                    tx.enlist(raw("refund"), new byte[0]);
                     throw new SQLException("failed");
                 }),
                 "[refund]");
         TxnService.Run overtaken = () -> {
-            run(coordinator, "three", tx -> tx.enlist("sale", new byte[0])).orElseThrow();
+            run(coordinator, "three", tx -> tx.enlist(raw("sale"), new byte[0])).orElseThrow();
             return run(coordinator, "three", tx -> write(tx, insert("c")));
         };
         assertOtherWork(() -> coordinator.runOnce("three", MAX_WAIT, overtaken), "[sale] instead of [shop]");

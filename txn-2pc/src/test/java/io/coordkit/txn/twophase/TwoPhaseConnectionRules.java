@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -38,7 +39,7 @@ abstract class TwoPhaseConnectionRules extends TwoPhaseTimeoutRules {
                             .isInstanceOf(IllegalArgumentException.class)
                             .hasMessageContaining("nowhere")
                             .hasMessageContaining("orders");
-                    assertThatThrownBy(() -> tx.enlist("orders", new byte[0]))
+                    assertThatThrownBy(() -> tx.enlist(raw("orders"), new byte[0]))
                             .isInstanceOf(IllegalArgumentException.class)
                             .hasMessageContaining("orders");
                     return "fine";

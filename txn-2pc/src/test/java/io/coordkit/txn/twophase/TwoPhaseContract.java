@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
@@ -116,7 +117,7 @@ abstract class TwoPhaseContract extends LockingRules {
         TwoPhase coordinator = open(builder("first").participant("remote", unwilling));
         Outcome<String> outcome = coordinator.begin(gid).timeout(MAX_WAIT).run(tx -> {
             both(tx);
-            return tx.enlist("remote", new byte[0]);
+            return tx.enlist(raw("remote"), new byte[0]);
         });
         assertThat(outcome)
                 .isInstanceOfSatisfying(
@@ -280,7 +281,7 @@ abstract class TwoPhaseContract extends LockingRules {
                         threads.addAll(List.of(
                                 () -> tx.connection("orders"),
                                 () -> tx.connection("stock"),
-                                () -> tx.enlist("remote", new byte[0])));
+                                () -> tx.enlist(raw("remote"), new byte[0])));
                     }
                     assertThat(Set.copyOf(assertDoesNotThrow(() -> Crowd.run(threads))))
                             .as("two connections and four ids")
@@ -303,6 +304,6 @@ abstract class TwoPhaseContract extends LockingRules {
                     return tx;
                 })
                 .orElseThrow();
-        assertThatThrownBy(() -> ended.enlist("remote", new byte[0])).hasMessageContaining("its body has returned");
+        assertThatThrownBy(() -> ended.enlist(raw("remote"), new byte[0])).hasMessageContaining("its body has returned");
     }
 }

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import io.coordkit.txn.ParticipantType;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
@@ -149,8 +150,13 @@ class TwoPhaseCoordinatorContractTest extends CoordinatorContract {
         }
 
         @Override
-        public String enlist(String participant, byte[] payload) {
-            return tx.enlist(participant, payload);
+        public <Q> String enlist(ParticipantType<Q, ?> participant, Q request) {
+            return tx.enlist(ParticipantType.of(participant.name(), participant.request()), request);
+        }
+
+        @Override
+        public <Q, R> R call(ParticipantType<Q, R> participant, Q request) {
+            throw new UnsupportedOperationException("two-phase commit has no tries");
         }
     }
 }

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.sql.JdbcUrl;
@@ -343,10 +344,10 @@ abstract class TwoPhaseCrashCases extends CrashCases {
                 write(tx.connection("db" + i), "item");
             }
             if (participant != null) {
-                tx.enlist("elsewhere", gid.getBytes(StandardCharsets.UTF_8));
+                tx.enlist(raw("elsewhere"), gid.getBytes(StandardCharsets.UTF_8));
             }
             if (scenario.isRefused()) {
-                tx.enlist("unwilling", new byte[0]);
+                tx.enlist(raw("unwilling"), new byte[0]);
             }
             return "value";
         }

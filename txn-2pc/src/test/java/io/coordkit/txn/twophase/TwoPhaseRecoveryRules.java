@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.testkit.TooLate;
@@ -107,7 +108,7 @@ abstract class TwoPhaseRecoveryRules extends TwoPhaseConnectionRules {
             String own = gid + coordinators.indexOf(coordinator);
             Outcome<String> outcome = coordinator.begin(own).timeout(MAX_WAIT).run(tx -> {
                 insert(tx, "orders", own);
-                tx.enlist("remote", new byte[0]);
+                tx.enlist(raw("remote"), new byte[0]);
                 return own;
             });
             assertThat(outcome).isEqualTo(new Outcome.Committed<>(own, own));

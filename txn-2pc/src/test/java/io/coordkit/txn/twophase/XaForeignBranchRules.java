@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.junit.jupiter.api.Assertions.assertTimeout;
@@ -72,7 +73,7 @@ abstract class XaForeignBranchRules extends XaInquiryRules {
                     try (Statement statement = tx.connection("own").createStatement()) {
                         statement.execute("INSERT INTO item VALUES ('own')");
                     }
-                    return tx.enlist("shop", "a".getBytes(StandardCharsets.UTF_8));
+                    return tx.enlist(raw("shop"), "a".getBytes(StandardCharsets.UTF_8));
                 }))
                 .isInstanceOf(Outcome.Committed.class);
         awaitCommitted(1, 1); // only the coordinator's own

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -172,7 +173,7 @@ abstract class XaParticipantContract extends ThreePhaseRules {
                             try (Statement statement = tx.connection("own").createStatement()) {
                                 statement.execute("INSERT INTO coordkit_xa_resource VALUES ('" + payload + "', 'b')");
                             }
-                            return tx.enlist("shop", payload.getBytes(StandardCharsets.UTF_8));
+                            return tx.enlist(raw("shop"), payload.getBytes(StandardCharsets.UTF_8));
                         });
                 assertThat(outcome instanceof Outcome.Committed).isEqualTo(payload.equals("a"));
             }

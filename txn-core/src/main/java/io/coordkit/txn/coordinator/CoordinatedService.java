@@ -22,28 +22,9 @@ public abstract class CoordinatedService implements TxnService {
     @SuppressWarnings("this-escape") // nothing is called before runOnce
     private final SingleRuns singleRuns = new SingleRuns(this::outcomeOfThisKind, System::nanoTime);
 
-    /**
-     * @param coordinator is closed together with this service
-     * @deprecated Internal: only Coordkit's own coordinators extend this class.
-     */
-    @Deprecated(since = "0.1.0")
-    protected CoordinatedService(Coordinator coordinator) {
-        this(coordinator.engine);
-    }
-
     /** Internal: the engine is closed together with this service. */
     protected CoordinatedService(CoordinatorEngine coordinator) {
         this.coordinator = coordinator;
-    }
-
-    /**
-     * The coordinator that runs the transactions.
-     *
-     * @deprecated Applications use the public methods of this service.
-     */
-    @Deprecated(since = "0.1.0")
-    protected final Coordinator coordinator() {
-        return new Coordinator(coordinator);
     }
 
     /** Internal: the engine that runs the transactions. */

@@ -293,33 +293,11 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
     }
 
     /**
-     * Starts the coordinator. When this method returns, the coordinator has taken over unfinished transactions whose
-     * coordinators have no lease any more.
-     *
-     * @throws ConfigurationException if no transaction log was set
-     * @throws io.coordkit.txn.TxnException if the log cannot be read
-     * @deprecated Applications call {@code open()} on the builder of their coordinator.
-     */
-    @Deprecated(since = "0.1.0")
-    protected final Coordinator build() {
-        return build(identity -> Map.of());
-    }
-
-    /**
-     * Starts the coordinator like {@link #build()}, with additional participants.
-     *
-     * @param more opens these participants. Its argument is the random ID of the transaction log
-     * @deprecated Applications call {@code open()} on the builder of their coordinator.
-     */
-    @Deprecated(since = "0.1.0")
-    protected final Coordinator build(Function<String, Map<String, ? extends BranchEndpoint>> more) {
-        return new Coordinator(startEngine(more));
-    }
-
-    /**
      * Internal: starts the coordinator, and takes over unfinished transactions.
      *
      * @param more opens additional participants. Its argument is the random ID of the transaction log
+     * @throws ConfigurationException if no transaction log was set
+     * @throws io.coordkit.txn.TxnException if the log cannot be read
      */
     protected final CoordinatorEngine startEngine(Function<String, Map<String, ? extends BranchEndpoint>> more) {
         ModuleVersions.requireOneVersion();

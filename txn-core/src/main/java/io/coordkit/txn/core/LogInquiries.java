@@ -8,7 +8,6 @@ import io.coordkit.txn.spi.InquiryReply;
 import io.coordkit.txn.spi.TxnLog;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
-import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 
 /**
@@ -22,12 +21,11 @@ import java.util.concurrent.ExecutorService;
 public final class LogInquiries implements InquiryEndpoint {
     private static final int THREADS = 2;
 
+    private final ExecutorService threads = Threads.ofOpener().pool("coordkit-inquiry", THREADS);
     private final InquiryAnswers answers;
-    private final Runnable onClose;
 
-    private LogInquiries(InquiryAnswers answers, Runnable onClose) {
-        this.answers = answers;
-        this.onClose = onClose;
+    private LogInquiries(TxnLog log) {
+        this.answers = new InquiryAnswers(log, threads, null, Set.of());
     }
 
     /**
@@ -35,27 +33,12 @@ public final class LogInquiries implements InquiryEndpoint {
      * threads. The caller closes the log.
      */
     public static InquiryEndpoint on(TxnLog log) {
-        ExecutorService threads = Threads.ofOpener().pool("coordkit-inquiry", THREADS);
-        return new LogInquiries(new InquiryAnswers(log, threads, null, Set.of()), threads::shutdown);
-    }
-
-    /**
-     * Returns an endpoint that answers from the given log, on the given threads. The caller closes both.
-     *
-     * @param threads run the requests to the log, which may block them. They must not be interrupted
-     * @param identity the log's identity, from {@link LogIdentity#of}
-     * @param replaced the marks of lost logs that this log replaces, see {@link LogIdentity#marked}. Undecided
-     *     transactions of the lost logs are aborted
-     * @deprecated Use {@link #on(TxnLog)}.
-     */
-    @Deprecated(since = "0.1.0")
-    public static InquiryEndpoint on(TxnLog log, Executor threads, String identity, Set<String> replaced) {
-        return new LogInquiries(new InquiryAnswers(log, threads, identity, replaced), () -> {});
+        return new LogInquiries(log);
     }
 
     @Override
     public void close() {
-        onClose.run();
+        threads.shutdown();
     }
 
     @Override

@@ -1,5 +1,7 @@
 package io.coordkit.txn.core;
 
+import io.coordkit.jdbc.internal.runner.RestrictedConnection;
+import io.coordkit.jdbc.internal.runner.CommitBlocker;
 import static io.coordkit.txn.core.LocalWorkContract.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -98,7 +100,7 @@ class CommittingTextsTest {
     private static Run run(Connection session, String text, boolean lend) throws SQLException {
         session.setAutoCommit(false);
         execute(session, "INSERT INTO marks VALUES (1)");
-        BorrowedConnection lent = BorrowedConnection.of(session, "texts");
+        RestrictedConnection lent = new RestrictedConnection(session, new CommitBlocker(session, "texts", inDoubt -> {}));
         boolean failed = false;
         boolean noticed = false;
         try {

@@ -1,5 +1,7 @@
 package io.coordkit.txn.core;
 
+import io.coordkit.jdbc.internal.runner.RestrictedConnection;
+import io.coordkit.jdbc.internal.runner.CommitBlocker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -241,7 +243,7 @@ abstract class LocalWorkContract {
                         }
                         return answer;
                     });
-            BorrowedConnection borrowed = BorrowedConnection.of(watched, gid);
+            RestrictedConnection borrowed = new RestrictedConnection(watched, new CommitBlocker(watched, gid, inDoubt -> {}));
             borrowed.connection().createStatement().executeQuery("SELECT 1");
             borrowed.connection().prepareStatement("SELECT 2").close();
             borrowed.takeBack();
@@ -291,7 +293,7 @@ abstract class LocalWorkContract {
     @Test
     void theConnectionOfTheDriver_cannotBeUnwrapped() throws SQLException {
         try (Connection session = database().getConnection()) {
-            Connection lent = BorrowedConnection.of(session, gid).connection();
+            Connection lent = new RestrictedConnection(session, new CommitBlocker(session, gid, inDoubt -> {})).connection();
             assertThat(lent.isWrapperFor(session.getClass())).isFalse();
             assertThatThrownBy(() -> lent.unwrap(session.getClass())).hasMessageContaining("is not allowed here");
         }

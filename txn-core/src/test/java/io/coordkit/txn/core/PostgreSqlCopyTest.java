@@ -1,5 +1,7 @@
 package io.coordkit.txn.core;
 
+import io.coordkit.jdbc.internal.runner.RestrictedConnection;
+import io.coordkit.jdbc.internal.runner.CommitBlocker;
 import static io.coordkit.txn.core.LocalWorkContract.execute;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -33,7 +35,8 @@ class PostgreSqlCopyTest {
 
     private final String url = Servers.shared().postgreSql().createDatabase("copy");
     private final Connection session = DriverManager.getConnection(url);
-    private final BorrowedConnection lent = BorrowedConnection.of(session, "copy");
+    private final CommitBlocker blocker = new CommitBlocker(session, "copy", inDoubt -> {});
+    private final RestrictedConnection lent = new RestrictedConnection(session, blocker);
     private final PGConnection driver = lent.connection().unwrap(PGConnection.class);
 
     PostgreSqlCopyTest() throws SQLException {
@@ -64,7 +67,7 @@ class PostgreSqlCopyTest {
         driver.getCopyAPI().copyOut("COPY items TO STDOUT", out);
         assertThat(out).hasToString("1\n2\n3\n");
         lent.takeBack();
-        lent.requireWhole();
+        blocker.requireCommittable();
         assertThat(committed()).isEmpty();
         session.commit();
         assertThat(committed()).containsExactly(1, 2, 3);
@@ -89,7 +92,7 @@ class PostgreSqlCopyTest {
         CopyIn open = copies.copyIn(COPY_IN);
         open.writeToCopy("1\n".getBytes(UTF_8), 0, 2);
         lent.takeBack();
-        assertThatThrownBy(lent::requireWhole).isInstanceOf(SQLTransactionRollbackException.class);
+        assertThatThrownBy(blocker::requireCommittable).isInstanceOf(SQLTransactionRollbackException.class);
         session.rollback();
         assertThat(open.isActive()).isFalse();
         assertThatThrownBy(open::endCopy).hasMessageContaining("is unavailable");
@@ -104,7 +107,7 @@ class PostgreSqlCopyTest {
         assertThat(driver.getCopyAPI().copyOut("COPY items TO STDOUT").readFromCopy())
                 .isNotNull();
         lent.takeBack();
-        lent.requireWhole();
+        blocker.requireCommittable();
         session.commit();
         assertThat(committed()).containsExactly(1, 2);
     }
@@ -114,6 +117,6 @@ class PostgreSqlCopyTest {
         assertThatThrownBy(() -> driver.getCopyAPI().copyIn(COPY_IN, new StringReader("one\n")))
                 .isInstanceOf(SQLException.class);
         lent.takeBack();
-        assertThatThrownBy(lent::requireWhole).hasMessageContaining("invalid input syntax");
+        assertThatThrownBy(blocker::requireCommittable).hasMessageContaining("invalid input syntax");
     }
 }

@@ -1,5 +1,6 @@
 package io.coordkit.txn.grpc;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -240,7 +241,7 @@ class AccessTest {
                         }
                     })
                     .open()) {
-                assertThat(tcc.begin("gid").timeout(Duration.ofSeconds(60)).run(tx -> tx.enlist("stock", new byte[0])))
+                assertThat(tcc.begin("gid").timeout(Duration.ofSeconds(60)).run(tx -> tx.enlist(raw("stock"), new byte[0])))
                         .isInstanceOf(Outcome.Committed.class);
                 long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
                 while (!tcc.unfinished(1).isEmpty()) {

@@ -1,5 +1,6 @@
 package io.coordkit.txn.grpc;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static io.coordkit.testkit.Patiently.await;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -118,8 +119,7 @@ class GrpcInquiryTest {
                 Loopback outcomes =
                         new Loopback(GrpcInquiries.service(Map.of("orders", home.inquiries()), Access.open()))) {
             Stock stock = new Stock(Jdbi.create(stockDatabase), 10);
-            GuardedParticipant guarded = GuardedParticipant.on(stockDatabase, stock, Stock::read)
-                    .name("stock")
+            GuardedParticipant guarded = GuardedParticipant.on(stockDatabase, Stock.TYPE, stock)
                     .reservationTtl(ofMillis(100))
                     .asks("orders", GrpcInquiries.endpoint(outcomes.channel(), Access.open()))
                     .open();
@@ -138,7 +138,7 @@ class GrpcInquiryTest {
                         .participant("silent", silent);
                 CompletableFuture<Outcome<String>> undecided;
                 try (Tcc tcc = dying.open()) {
-                    assertThat(tcc.begin("sold").timeout(ofSeconds(60)).run(tx -> tx.enlist("stock", Stock.payload(3))))
+                    assertThat(tcc.begin("sold").timeout(ofSeconds(60)).run(tx -> tx.enlist(Stock.TYPE, 3)))
                             .isInstanceOf(Outcome.Committed.class);
                     await("sold", () -> stock.ledger().equals("7/0/3"));
                     undecided = CompletableFuture.supplyAsync(() -> {
@@ -146,8 +146,8 @@ class GrpcInquiryTest {
                             return tcc.begin("given-back")
                                     .timeout(ofSeconds(60))
                                     .run(tx -> {
-                                        tx.enlist("stock", Stock.payload(2));
-                                        return tx.enlist("silent", new byte[0]);
+                                        tx.enlist(Stock.TYPE, 2);
+                                        return tx.enlist(raw("silent"), new byte[0]);
                                     });
                         } catch (InterruptedException e) {
                             throw new IllegalStateException(e);

@@ -1,5 +1,8 @@
 package io.coordkit.txn.grpc;
 
+import io.coordkit.txn.Codec;
+import io.coordkit.txn.ParticipantType;
+import static io.coordkit.testkit.internal.RawType.raw;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -66,7 +69,7 @@ abstract class MessageChaos {
         EffectRows business = new EffectRows(database, binary(), "refuse", () -> false, () -> "NONE", COUNTERS);
         try (InquiryEndpoint inquiries = LogInquiries.on(log);
                 GuardedParticipant guarded = GuardedParticipant.on(
-                                database, business, bytes -> new String(bytes, StandardCharsets.UTF_8))
+                                database, ParticipantType.of("participant", Codec.text()), business)
                         .threads(16)
                         .reservationTtl(ofSeconds(2))
                         .asks("default", inquiries)
@@ -136,8 +139,8 @@ abstract class MessageChaos {
                     // Some transactions have little time, so that their tries and cancels overtake each other.
                     Duration timeout = own.nextInt(10) == 0 ? ofMillis(1 + own.nextInt(30)) : ofSeconds(60);
                     outcomes.put(gid, tcc.begin(gid).timeout(timeout).run(tx -> {
-                        tx.enlist("one", payload);
-                        return tx.enlist("two", payload);
+                        tx.enlist(raw("one"), payload);
+                        return tx.enlist(raw("two"), payload);
                     }));
                 }
                 return 0;

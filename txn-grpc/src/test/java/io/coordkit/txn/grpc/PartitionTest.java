@@ -1,5 +1,6 @@
 package io.coordkit.txn.grpc;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static io.coordkit.testkit.Patiently.await;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -184,8 +185,8 @@ class PartitionTest {
     private Outcome<String> transfer(String gid, Duration timeout, int amount, UnaryOperator<TwoPhaseCall> kind)
             throws InterruptedException {
         return kind.apply(coordinator.begin(gid).timeout(timeout)).run(tx -> {
-            tx.enlist("near", Integer.toString(-amount).getBytes(StandardCharsets.UTF_8));
-            return tx.enlist("far", Integer.toString(amount).getBytes(StandardCharsets.UTF_8));
+            tx.enlist(raw("near"), Integer.toString(-amount).getBytes(StandardCharsets.UTF_8));
+            return tx.enlist(raw("far"), Integer.toString(amount).getBytes(StandardCharsets.UTF_8));
         });
     }
 

@@ -1,15 +1,19 @@
 package io.coordkit.txn.grpc;
 
+import io.coordkit.txn.Codec;
+import io.coordkit.txn.ParticipantType;
+import org.jspecify.annotations.Nullable;
+import io.coordkit.txn.tcc.StepContext;
+import io.coordkit.txn.tcc.TccSteps;
 import io.coordkit.txn.RefusedException;
-import io.coordkit.txn.spi.BranchCall;
-import io.coordkit.txn.tcc.TccParticipant;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicInteger;
-import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
 
 /** A participant with one product: its payload is the quantity, as text. */
-final class Stock implements TccParticipant<Integer> {
+final class Stock implements TccSteps<Integer, Void> {
+    static final ParticipantType<Integer, Void> TYPE = ParticipantType.of("stock", Codec.of(Stock::payload, Stock::read));
+
     /** How many of the next confirms fail. */
     final AtomicInteger failingConfirms = new AtomicInteger();
 
@@ -23,7 +27,7 @@ final class Stock implements TccParticipant<Integer> {
         });
     }
 
-    static int read(byte[] payload) {
+    private static int read(byte[] payload) {
         return Integer.parseInt(new String(payload, StandardCharsets.US_ASCII));
     }
 
@@ -32,8 +36,8 @@ final class Stock implements TccParticipant<Integer> {
     }
 
     @Override
-    public void onTry(Handle handle, BranchCall call, Integer quantity) {
-        int changed = handle.execute(
+    public @Nullable Void onTry(StepContext step, Integer quantity) {
+        int changed = step.handle().execute(
                 "UPDATE stock SET available = available - ?, reserved = reserved + ? WHERE available >= ?",
                 quantity,
                 quantity,
@@ -41,19 +45,20 @@ final class Stock implements TccParticipant<Integer> {
         if (changed == 0) {
             throw new RefusedException("çok az: fewer than " + quantity + " left");
         }
+        return null;
     }
 
     @Override
-    public void onConfirm(Handle handle, BranchCall call, Integer quantity) {
-        handle.execute("UPDATE stock SET reserved = reserved - ?, sold = sold + ?", quantity, quantity);
+    public void onConfirm(StepContext step, Integer quantity, @Nullable Void none) {
+        step.handle().execute("UPDATE stock SET reserved = reserved - ?, sold = sold + ?", quantity, quantity);
         if (failingConfirms.getAndUpdate(left -> Math.max(0, left - 1)) > 0) {
             throw new IllegalStateException("confirm fails, as asked");
         }
     }
 
     @Override
-    public void onCancel(Handle handle, BranchCall call, Integer quantity) {
-        handle.execute("UPDATE stock SET reserved = reserved - ?, available = available + ?", quantity, quantity);
+    public void onCancel(StepContext step, Integer quantity, @Nullable Void none) {
+        step.handle().execute("UPDATE stock SET reserved = reserved - ?, available = available + ?", quantity, quantity);
     }
 
     /** The numbers available, reserved and sold, separated by slashes. */

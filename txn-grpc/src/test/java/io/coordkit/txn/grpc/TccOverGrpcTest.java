@@ -1,5 +1,6 @@
 package io.coordkit.txn.grpc;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static io.coordkit.testkit.Patiently.await;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -84,8 +85,8 @@ class TccOverGrpcTest {
 
     private Outcome<String> buy(String gid, int quantity, Duration timeout) throws InterruptedException {
         return tcc.begin(gid).timeout(timeout).run(tx -> {
-            tx.enlist("near", Stock.payload(quantity));
-            tx.enlist("far", Stock.payload(quantity));
+            tx.enlist(raw("near"), Stock.payload(quantity));
+            tx.enlist(raw("far"), Stock.payload(quantity));
             return "bought";
         });
     }
@@ -111,7 +112,7 @@ class TccOverGrpcTest {
                 .participant("stock", GrpcParticipants.endpoint(waitsForToken, Access.open()))
                 .open()) {
             Outcome<String> outcome =
-                    blocked.begin("order-1").timeout(ofMillis(200)).run(tx -> tx.enlist("stock", Stock.payload(1)));
+                    blocked.begin("order-1").timeout(ofMillis(200)).run(tx -> tx.enlist(Stock.TYPE, 1));
             assertThat(token.complete(true)).as("the interceptor still waits").isTrue();
             assertThat(outcome).isInstanceOf(Outcome.Aborted.class);
         }
@@ -176,8 +177,8 @@ class TccOverGrpcTest {
                     .begin("order-1")
                     .timeout(ofSeconds(5))
                     .run(tx -> {
-                        tx.enlist("near", Stock.payload(3));
-                        return tx.enlist("far", Stock.payload(3));
+                        tx.enlist(raw("near"), Stock.payload(3));
+                        return tx.enlist(raw("far"), Stock.payload(3));
                     });
             assertThat(outcome).isInstanceOf(Outcome.Aborted.class);
             assertThat(lateTry.get(20, TimeUnit.SECONDS))
@@ -206,8 +207,8 @@ class TccOverGrpcTest {
                 .participant("far", shouting)
                 .open()) {
             coordinator.begin("order-1").timeout(ofSeconds(60)).run(tx -> {
-                tx.enlist("near", Stock.payload(3));
-                return tx.enlist("far", Stock.payload(3));
+                tx.enlist(raw("near"), Stock.payload(3));
+                return tx.enlist(raw("far"), Stock.payload(3));
             });
             awaitLedgers("order-1", TxnState.COMMITTED, "7/0/3", "7/0/3");
         }
@@ -240,7 +241,7 @@ class TccOverGrpcTest {
         properties.setProperty("coordkit.tcc.retry-max", "PT1S");
         try (Coordkit kit = Coordkit.open(CoordkitConfig.fromProperties(properties))) {
             Outcome<String> outcome =
-                    kit.tcc().begin("order-1").timeout(ofSeconds(60)).run(tx -> tx.enlist("stock", Stock.payload(4)));
+                    kit.tcc().begin("order-1").timeout(ofSeconds(60)).run(tx -> tx.enlist(Stock.TYPE, 4));
             assertThat(outcome).isEqualTo(new Outcome.Committed<>("order-1", "1"));
             await("sold", () -> near.stock.ledger().equals("6/0/4"));
         }

@@ -1,5 +1,6 @@
 package io.coordkit.txn.grpc;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.testkit.TooLate;
@@ -114,7 +115,7 @@ class TwoPhaseOverGrpcTest {
                 .awaitPhase2(MAX_WAIT)
                 .run(tx -> {
                     write(tx.connection("own").createStatement(), item);
-                    return tx.enlist("shop", item.getBytes(StandardCharsets.UTF_8));
+                    return tx.enlist(raw("shop"), item.getBytes(StandardCharsets.UTF_8));
                 });
     }
 

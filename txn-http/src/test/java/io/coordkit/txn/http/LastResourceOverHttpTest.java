@@ -1,5 +1,6 @@
 package io.coordkit.txn.http;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static io.coordkit.txn.http.Calls.ACCESS;
 import static io.coordkit.txn.http.Calls.MAX_WAIT;
 import static io.coordkit.txn.http.Calls.participant;
@@ -127,8 +128,8 @@ class LastResourceOverHttpTest {
             try (Statement statement = tx.connection("home").createStatement()) {
                 statement.execute("INSERT INTO item SELECT '" + gid + "' FROM generate_series(1, " + rows + ")");
             }
-            tx.enlist("depot", new byte[0]);
-            return tx.enlist("payment", "card".getBytes(UTF_8));
+            tx.enlist(raw("depot"), new byte[0]);
+            return tx.enlist(raw("payment"), "card".getBytes(UTF_8));
         });
     }
 }

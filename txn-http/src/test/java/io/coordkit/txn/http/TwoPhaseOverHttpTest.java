@@ -1,5 +1,6 @@
 package io.coordkit.txn.http;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static io.coordkit.txn.http.Calls.ACCESS;
 import static io.coordkit.txn.http.Calls.DONE;
 import static io.coordkit.txn.http.Calls.MAX_WAIT;
@@ -99,6 +100,6 @@ class TwoPhaseOverHttpTest {
                 .begin(item)
                 .timeout(MAX_WAIT)
                 .awaitPhase2(MAX_WAIT)
-                .run(tx -> tx.enlist("stock", item.getBytes(UTF_8)));
+                .run(tx -> tx.enlist(raw("stock"), item.getBytes(UTF_8)));
     }
 }

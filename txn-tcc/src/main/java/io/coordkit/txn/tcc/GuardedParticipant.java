@@ -2,13 +2,11 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.concurrent.CancellableStages;
-import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.time.Scheduler;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.ParticipantType;
-import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.core.internal.participant.ParticipantEntry;
 import io.coordkit.txn.core.internal.participant.QueuedCall;
 import io.coordkit.txn.core.internal.participant.TryLocks;
@@ -74,34 +72,15 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
     }
 
     /**
-     * Returns a builder for a participant with a typed request and result. The participant has the name of its type.
+     * Returns a builder for a participant whose steps work in its own database. The participant has the name of its type.
      *
      * @param dataSource a pool, which the application and other components may share; see {@code
      *     docs/production/pools.md}
      */
     public static <Q, R> GuardedParticipantBuilder<Q> on(
             DataSource dataSource, ParticipantType<Q, R> type, TccSteps<Q, R> steps) {
-        return builder(dataSource, steps, StepCodecs.of(type)).name(type.name());
-    }
-
-    /**
-     * Returns a builder for a participant without a type.
-     *
-     * @deprecated Use {@link #on(DataSource, ParticipantType, TccSteps)}. With the same name, it continues the open
-     *     reservations.
-     */
-    @Deprecated(since = "0.1.0")
-    public static <P> GuardedParticipantBuilder<P> on(
-            DataSource dataSource, TccParticipant<P> business, PayloadReader<P> reader) {
-        ApplicationFramework.onClassPath().requireSynchronous("The participant", business, TccParticipant.class);
-        TccSteps<P, Void> steps = TccSteps.of(
-                (step, payload) -> {
-                    business.onTry(step.handle(), step.call(), payload);
-                    return null;
-                },
-                (step, payload, none) -> business.onConfirm(step.handle(), step.call(), payload),
-                (step, payload, none) -> business.onCancel(step.handle(), step.call(), payload));
-        return builder(dataSource, steps, new StepCodecs<>(reader, Optional.empty()));
+        StepCodecs<Q, R> codecs = StepCodecs.of(type);
+        return new GuardedParticipantBuilder<>(dataSource, type.name(), codecs, runtime -> GuardedBranches.open(runtime, steps, codecs));
     }
 
     /**
@@ -120,25 +99,7 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
             DataSource dataSource, ParticipantType<Q, R> type, OutsideSteps<Q, R> steps, KeyGuarantee guarantee) {
         StepCodecs<Q, R> codecs = StepCodecs.of(type);
         return new GuardedParticipantBuilder<>(
-                        dataSource, codecs, ExternalCallBranches.opener(steps, codecs, guarantee))
-                .name(type.name());
-    }
-
-    /**
-     * Returns a builder for a participant that calls an external service.
-     *
-     * @deprecated Pass a {@link KeyGuarantee}.
-     */
-    @Deprecated(since = "0.1.0")
-    public static <Q, R> GuardedParticipantBuilder<Q> outside(
-            DataSource dataSource, ParticipantType<Q, R> type, OutsideSteps<Q, R> steps, OutsideGuarantee guarantee) {
-        return outside(dataSource, type, steps, guarantee.keys);
-    }
-
-    private static <Q, R> GuardedParticipantBuilder<Q> builder(
-            DataSource dataSource, TccSteps<Q, R> steps, StepCodecs<Q, R> codecs) {
-        return new GuardedParticipantBuilder<>(
-                dataSource, codecs, runtime -> GuardedBranches.open(runtime, steps, codecs));
+                        dataSource, type.name(), codecs, ExternalCallBranches.opener(steps, codecs, guarantee));
     }
 
     @Override

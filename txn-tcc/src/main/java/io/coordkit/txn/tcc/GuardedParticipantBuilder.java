@@ -37,9 +37,8 @@ import org.slf4j.LoggerFactory;
  * {@link #asks} for each transaction log whose transactions the participant takes part in, or call {@link #asksNobody}.
  * Not thread-safe.
  *
- * <p>By default, the participant has the name of its type, or else {@code participant}. It has 8 threads, and takes
- * no locks. It asks the log about reservations that are still open after 10 s, and recognises duplicate calls for 8
- * days.
+ * <p>By default, the participant has the name of its type. It has 8 threads, and takes no locks. It asks the log about
+ * reservations that are still open after 10 s, and recognises duplicate calls for 8 days.
  *
  * @param <P> the type of the payload
  */
@@ -50,7 +49,7 @@ public final class GuardedParticipantBuilder<P> {
     private final StepCodecs<P, ?> codecs;
     private final ParticipantBranches.Opener opener;
     private final Map<String, InquiryEndpoint> homes = new HashMap<>();
-    private String name = "participant";
+    private String name;
     private Optional<ShareLimit> threads = Optional.empty();
     private Duration ttl = ParticipantSetting.RESERVATION_TTL.byDefault();
     private Duration retention = ParticipantSetting.RETENTION.byDefault();
@@ -58,8 +57,9 @@ public final class GuardedParticipantBuilder<P> {
     private boolean asksNobody;
     private @Nullable TryLockOptions locking;
 
-    GuardedParticipantBuilder(DataSource dataSource, StepCodecs<P, ?> codecs, ParticipantBranches.Opener opener) {
+    GuardedParticipantBuilder(DataSource dataSource, String name, StepCodecs<P, ?> codecs, ParticipantBranches.Opener opener) {
         this.dataSource = dataSource;
+        this.name = name;
         this.codecs = codecs;
         this.opener = opener;
     }

@@ -58,10 +58,10 @@ final class TccEnlistment implements TccTransaction {
         return branches.gid();
     }
 
-    @SuppressWarnings("deprecation") // released
     @Override
-    public String enlist(String participant, byte[] payload) {
-        return inTurn(() -> branches.enlist(participant, payload));
+    public <Q> String enlist(ParticipantType<Q, ?> participant, Q request) {
+        byte[] payload = participant.request().write(request);
+        return inTurn(() -> branches.enlist(participant.name(), payload));
     }
 
     @Override

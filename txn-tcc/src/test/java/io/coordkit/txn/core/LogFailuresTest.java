@@ -1,5 +1,6 @@
 package io.coordkit.txn.core;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static io.coordkit.testkit.Patiently.await;
 import static java.time.Duration.ofMillis;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -71,8 +72,8 @@ class LogFailuresTest {
 
     private Outcome<String> run(Tcc tcc, String gid) throws InterruptedException {
         Outcome<String> outcome = tcc.begin(gid).timeout(Duration.ofMinutes(1)).run(tx -> {
-            tx.enlist("left", new byte[10]);
-            return tx.enlist("right", new byte[10]);
+            tx.enlist(raw("left"), new byte[10]);
+            return tx.enlist(raw("right"), new byte[10]);
         });
         told.put(gid, outcome);
         return outcome;

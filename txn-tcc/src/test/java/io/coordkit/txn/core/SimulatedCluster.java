@@ -1,5 +1,6 @@
 package io.coordkit.txn.core;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.BackendUnreachableException;
@@ -236,7 +237,7 @@ final class SimulatedCluster implements AutoCloseable {
     private void begin(Tcc tcc, int willing, int unwilling, Duration timeout) {
         spawn(() -> tcc.begin(GID).timeout(timeout).run(tx -> {
             for (int i = 0; i < willing + unwilling; i++) {
-                tx.enlist("participant", i < willing ? WILLING : UNWILLING);
+                tx.enlist(raw("participant"), i < willing ? WILLING : UNWILLING);
             }
             return "value";
         }));
@@ -266,7 +267,7 @@ final class SimulatedCluster implements AutoCloseable {
                 .run(
                         tx -> {
                             for (int i = 0; i < branches; i++) {
-                                tx.enlist("participant", WILLING);
+                                tx.enlist(raw("participant"), WILLING);
                             }
                             return "value";
                         },

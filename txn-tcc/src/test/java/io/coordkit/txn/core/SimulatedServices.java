@@ -1,5 +1,6 @@
 package io.coordkit.txn.core;
 
+import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.core.CrashPoint.Moment;
@@ -13,7 +14,6 @@ import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.OutsideCall;
-import io.coordkit.txn.tcc.OutsideGuarantee;
 import io.coordkit.txn.tcc.OutsideSteps;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -56,7 +56,7 @@ final class SimulatedServices implements AutoCloseable {
                 "wallet", List.of(open.apply("participant", database())),
                 "ledger", List.of(open.apply("ledger", database()), open.apply("ledger", database())));
         card = GuardedParticipant.outside(
-                        shared, type("card"), new Card(dies), OutsideGuarantee.repeatsAnswers(Duration.ofHours(1)))
+                        shared, type("card"), new Card(dies), KeyGuarantee.repeatsAnswers(Duration.ofHours(1)))
                 .reservationTtl(Duration.ofMillis(300))
                 .asks("default", logs)
                 .open();

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.saga.KeyGuarantee;
 import static io.coordkit.txn.spi.Operation.TRY;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -120,7 +121,7 @@ class DeadlyEndsTest {
         TccSteps.End<String, String> local = (step, order, id) -> end.accept(step.gid());
         GuardedParticipantBuilder<String> builder = isExternal
                 ? GuardedParticipant.outside(
-                        pool, PaymentSteps.TYPE, new Ends(end), OutsideGuarantee.repeatsAnswers(Duration.ofDays(1)))
+                        pool, PaymentSteps.TYPE, new Ends(end), KeyGuarantee.repeatsAnswers(Duration.ofDays(1)))
                 : GuardedParticipant.on(pool, PaymentSteps.TYPE, TccSteps.of((step, order) -> "id", local, local));
         return builder.asksNobody().open();
     }

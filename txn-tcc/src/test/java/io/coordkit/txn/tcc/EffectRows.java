@@ -20,7 +20,7 @@ import org.jspecify.annotations.Nullable;
  * Business code that inserts one row for each operation and counts in two of a few rows. Some branches lock the two
  * rows in one order, some in the other, so they deadlock as real business code does.
  */
-public final class EffectRows implements TccParticipant<String> {
+public final class EffectRows implements TccSteps<String, Void> {
     private static final Map<String, String> EARLY = Map.of(
             "STATEMENT", "CREATE TABLE IF NOT EXISTS early (id INT); COMMIT", "PROCEDURE", "CALL commit_early()");
 
@@ -73,23 +73,24 @@ public final class EffectRows implements TccParticipant<String> {
     }
 
     @Override
-    public void onTry(Handle handle, BranchCall call, String payload) {
+    public @Nullable Void onTry(StepContext step, String payload) {
         if (payload.startsWith(refusal)) {
             throw new RefusedException(payload.substring(refusal.length()));
         }
-        count(handle, call, 1);
-        effect(handle, call);
+        count(step.handle(), step.call(), 1);
+        effect(step.handle(), step.call());
+        return null;
     }
 
     @Override
-    public void onConfirm(Handle handle, BranchCall call, String payload) {
-        effect(handle, call);
+    public void onConfirm(StepContext step, String payload, @Nullable Void none) {
+        effect(step.handle(), step.call());
     }
 
     @Override
-    public void onCancel(Handle handle, BranchCall call, String payload) {
-        count(handle, call, -1);
-        effect(handle, call);
+    public void onCancel(StepContext step, String payload, @Nullable Void none) {
+        count(step.handle(), step.call(), -1);
+        effect(step.handle(), step.call());
     }
 
     /** Returns this business code as a participant whose tries return results. */
@@ -100,16 +101,16 @@ public final class EffectRows implements TccParticipant<String> {
                 ParticipantType.of("participant-" + UUID.randomUUID(), Codec.text(), Codec.bytes()),
                 TccSteps.of(
                         (step, payload) -> {
-                            onTry(step.handle(), step.call(), payload);
+                            onTry(step, payload);
                             return nextResult.get();
                         },
                         (step, payload, result) -> {
                             received.accept(result);
-                            onConfirm(step.handle(), step.call(), payload);
+                            onConfirm(step, payload, null);
                         },
                         (step, payload, result) -> {
                             received.accept(result);
-                            onCancel(step.handle(), step.call(), payload);
+                            onCancel(step, payload, null);
                         }));
     }
 
@@ -122,7 +123,7 @@ public final class EffectRows implements TccParticipant<String> {
         }
     }
 
-    private void effect(Handle handle, BranchCall call) {
+    void effect(Handle handle, BranchCall call) {
         handle.execute(
                 "INSERT INTO effects VALUES (?, ?, ?)",
                 call.gid(),

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static io.coordkit.txn.spi.Operation.CANCEL;
 import static io.coordkit.txn.spi.Operation.CONFIRM;
 import static io.coordkit.txn.spi.Operation.TRY;
@@ -58,13 +59,12 @@ class GuardStatementsTest {
         return Servers.shared().mariaDb().createDatabase(name);
     }
 
-    private GuardedParticipant open(String url, TccParticipant.Step<byte[]> step) {
+    private GuardedParticipant open(String url, EveryStep step) {
         pool.setJdbcUrl(url);
         pool.setMaximumPoolSize(2);
         return GuardedParticipant.on(
                         (DataSource) watched(DataSource.class, pool, ""),
-                        TccParticipant.of(step, step, step),
-                        bytes -> bytes)
+                        raw("stock"), step)
                 .asksNobody()
                 .open();
     }
@@ -113,7 +113,7 @@ class GuardStatementsTest {
     @ValueSource(strings = {"PostgreSQL", "MariaDB"})
     void usualTryAndConfirm_takeOneStatementEach(String database) throws Exception {
         String url = database.equals("MariaDB") ? mariaDb() : postgreSql();
-        try (GuardedParticipant stock = open(url, (db, call, payload) -> effects.add(call.operation()))) {
+        try (GuardedParticipant stock = open(url, step -> effects.add(step.call().operation()))) {
             assertThat(call(stock, "sold", TRY)).containsExactly("INSERT", "COMMIT");
             assertThat(call(stock, "sold", CONFIRM)).containsExactly("UPDATE", "COMMIT");
             call(stock, "returned", TRY);
@@ -149,7 +149,7 @@ class GuardStatementsTest {
     @ValueSource(strings = {"compensateOnDuplicateKeyUpdateCounts", "useAffectedRows", "useServerPrepStmts"})
     void settingsOfConnectorJ_repeatNoStep(String setting) throws Exception {
         String url = mariaDb() + "&" + setting + "=true";
-        try (GuardedParticipant stock = open(url, (db, call, payload) -> effects.add(call.operation()))) {
+        try (GuardedParticipant stock = open(url, step -> effects.add(step.call().operation()))) {
             for (Operation operation : List.of(TRY, TRY, CANCEL, CANCEL)) {
                 call(stock, "repeated", operation);
             }
@@ -162,8 +162,8 @@ class GuardStatementsTest {
     @ValueSource(booleans = {false, true})
     void swallowedFailureOnPostgreSql_isNotTakenForDone(boolean isDriverHidden) {
         hidesDriver = isDriverHidden;
-        try (GuardedParticipant stock = open(postgreSql(), (db, call, payload) -> {
-            try (Statement statement = db.getConnection().createStatement()) {
+        try (GuardedParticipant stock = open(postgreSql(), step -> {
+            try (Statement statement = step.connection().createStatement()) {
                 statement.execute("SELECT 1 / 0");
             } catch (SQLException e) {
                 // The code continues as if nothing had happened.
@@ -178,15 +178,15 @@ class GuardStatementsTest {
     @CsvSource({"23505, true", "U0001, true", "42501, true", "08006, false"})
     void deferredTriggerOnPostgreSql_failsTheStep_andRunsItsActionsAfterRollback(String state, boolean isKnown) {
         List<String> actions = new CopyOnWriteArrayList<>();
-        try (GuardedParticipant stock = open(postgreSql(), (db, call, payload) -> {
-            db.afterCommit(() -> actions.add("committed"));
-            db.afterRollback(() -> actions.add("rolled back"));
-            db.execute("CREATE TABLE seat (place INT)");
-            db.execute("CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql"
+        try (GuardedParticipant stock = open(postgreSql(), step -> {
+            step.handle().afterCommit(() -> actions.add("committed"));
+            step.handle().afterRollback(() -> actions.add("rolled back"));
+            step.handle().execute("CREATE TABLE seat (place INT)");
+            step.handle().execute("CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql"
                     + " AS 'BEGIN RAISE ''sold out'' USING ERRCODE = ''" + state + "''; END'");
-            db.execute("CREATE CONSTRAINT TRIGGER late AFTER INSERT ON seat INITIALLY DEFERRED"
+            step.handle().execute("CREATE CONSTRAINT TRIGGER late AFTER INSERT ON seat INITIALLY DEFERRED"
                     + " FOR EACH ROW EXECUTE FUNCTION refuse()");
-            db.execute("INSERT INTO seat VALUES (1)");
+            step.handle().execute("INSERT INTO seat VALUES (1)");
         })) {
             assertThatThrownBy(() -> call(stock, "deferred", TRY)).hasMessageContaining("sold out");
         }

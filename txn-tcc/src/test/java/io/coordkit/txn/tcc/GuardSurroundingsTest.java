@@ -1,5 +1,7 @@
 package io.coordkit.txn.tcc;
 
+import static io.coordkit.testkit.internal.RawType.raw;
+import io.coordkit.txn.spi.BranchCall;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.testkit.Patiently;
@@ -54,9 +56,7 @@ class GuardSurroundingsTest {
     }
 
     private static GuardedParticipant idle(DataSource database) {
-        TccParticipant.Step<byte[]> nothing = (handle, call, payload) -> {};
-        return GuardedParticipant.on(database, TccParticipant.of(nothing, nothing, nothing), bytes -> bytes)
-                .name("idle")
+        return GuardedParticipant.on(database, raw("idle"), EveryStep.NOTHING)
                 .asksNobody()
                 .open();
     }
@@ -66,8 +66,9 @@ class GuardSurroundingsTest {
             @Override
             protected BranchEndpoint openParticipant(InquiryEndpoint inquiries) {
                 surroundings.execute("CREATE TABLE effects (effect VARCHAR(200))");
-                TccParticipant.Step<byte[]> step = (handle, call, payload) -> {
-                    handle.execute(
+                EveryStep business = step -> {
+                    BranchCall call = step.call();
+                    step.handle().execute(
                             "INSERT INTO " + surroundings.schema() + ".effects VALUES (?)",
                             call.gid() + call.branch() + call.operation());
                     if (mustFail()) {
@@ -75,7 +76,7 @@ class GuardSurroundingsTest {
                     }
                 };
                 return surroundings.open(
-                        pool -> GuardedParticipant.on(pool, TccParticipant.of(step, step, step), bytes -> bytes)
+                        pool -> GuardedParticipant.on(pool, raw("participant"), business)
                                 .reservationTtl(Duration.ofSeconds(1))
                                 .asks("home", inquiries)
                                 .open());

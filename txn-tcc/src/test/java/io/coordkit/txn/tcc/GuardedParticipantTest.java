@@ -1,5 +1,10 @@
 package io.coordkit.txn.tcc;
 
+import java.util.concurrent.CopyOnWriteArrayList;
+import static io.coordkit.testkit.internal.RawType.raw;
+import io.coordkit.txn.Codec;
+import io.coordkit.txn.ParticipantType;
+import org.jspecify.annotations.Nullable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -42,27 +47,31 @@ import org.junit.jupiter.api.io.TempDir;
 class GuardedParticipantTest {
     private static final TxnOrigin ORIGIN = new TxnOrigin("home", "coordinator/1", 1, Instant.EPOCH);
 
+    private static final ParticipantType<String, Void> TYPE = ParticipantType.of("stock", Codec.text());
+
     private final JdbcConnectionPool pool = JdbcConnectionPool.create(
             "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;WRITE_DELAY=0", "sa", "");
 
     /** Refuses everything but a try. */
-    private static final class Stubborn implements TccParticipant<String> {
+    private static final class Stubborn implements TccSteps<String, Void> {
         @Override
-        public void onTry(Handle handle, BranchCall call, String payload) {}
+        public @Nullable Void onTry(StepContext step, String payload) {
+            return null;
+        }
 
         @Override
-        public void onConfirm(Handle handle, BranchCall call, String payload) {
+        public void onConfirm(StepContext step, String payload, @Nullable Void none) {
             throw new RefusedException("istemiyorum");
         }
 
         @Override
-        public void onCancel(Handle handle, BranchCall call, String payload) {
+        public void onCancel(StepContext step, String payload, @Nullable Void none) {
             throw new RefusedException("istemiyorum");
         }
     }
 
     /** Its first run of every call is rolled back, and the second run of one call is stuck. */
-    private static final class RolledBack implements TccParticipant<String> {
+    private static final class RolledBack implements TccSteps<String, Void> {
         private final SQLException said;
         private final Set<String> seen = ConcurrentHashMap.newKeySet();
         private final CountDownLatch stuck = new CountDownLatch(1);
@@ -73,29 +82,30 @@ class GuardedParticipantTest {
         }
 
         @Override
-        public void onTry(Handle handle, BranchCall call, String payload) throws SQLException {
-            if (seen.add(call.gid())) {
+        public @Nullable Void onTry(StepContext step, String payload) throws SQLException {
+            if (seen.add(step.gid())) {
                 throw said;
             }
-            if (call.gid().equals("stuck")) {
+            if (step.gid().equals("stuck")) {
                 stuck.countDown();
                 free.join();
             }
+            return null;
         }
 
         @Override
-        public void onConfirm(Handle handle, BranchCall call, String payload) {
+        public void onConfirm(StepContext step, String payload, @Nullable Void none) {
             throw new UnsupportedOperationException();
         }
 
         @Override
-        public void onCancel(Handle handle, BranchCall call, String payload) {
+        public void onCancel(StepContext step, String payload, @Nullable Void none) {
             throw new UnsupportedOperationException();
         }
     }
 
-    private GuardedParticipant guarded(TccParticipant<String> business) {
-        return GuardedParticipant.on(pool, business, bytes -> "").asksNobody().open();
+    private GuardedParticipant guarded(TccSteps<String, Void> business) {
+        return GuardedParticipant.on(pool, TYPE, business).asksNobody().open();
     }
 
     private static CompletableFuture<BranchReply> tried(BranchEndpoint participant, String gid) {
@@ -173,9 +183,8 @@ class GuardedParticipantTest {
         CompletableFuture<InquiryReply> end = new CompletableFuture<>();
         InquiryReply cancelled = new InquiryReply.Cancel(1, "nobody lives");
         int each = 20;
-        TccParticipant.Step<String> nothing = (handle, call, payload) -> {};
         try (GuardedParticipant participant = GuardedParticipant.on(
-                        pool, TccParticipant.of(nothing, nothing, nothing), bytes -> "")
+                        pool, raw("stock"), EveryStep.NOTHING)
                 .asks("blocked", inquiry -> CompletableFuture.completedStage(end.join()))
                 .asks("home", inquiry -> CompletableFuture.completedStage(cancelled))
                 .reservationTtl(Duration.ofMillis(50))
@@ -214,7 +223,7 @@ class GuardedParticipantTest {
 
     @Test
     void secondPhaseHasNoNo_soItCountsAsAFailureAndLeavesTheReservation() throws Exception {
-        BranchEndpoint participant = GuardedParticipant.on(pool, new Stubborn(), bytes -> "")
+        BranchEndpoint participant = GuardedParticipant.on(pool, TYPE, new Stubborn())
                 .asksNobody()
                 .open();
         assertThat(call(participant, Operation.TRY)).isEqualTo(new BranchReply.Done());
@@ -249,8 +258,9 @@ class GuardedParticipantTest {
         Jdbi jdbi = Jdbi.create(pool);
         jdbi.useHandle(handle -> handle.execute("CREATE TABLE item (id VARCHAR(10) PRIMARY KEY)"));
         try (Deadlock deadlock = new Deadlock(pool.getConnection());
-                GuardedParticipant participant = guarded(TccParticipant.of(
-                        (handle, call, payload) -> {
+                GuardedParticipant participant = guarded(TccSteps.of(
+                        (step, payload) -> {
+                            Handle handle = step.handle();
                             handle.execute("INSERT INTO item VALUES ('before')");
                             if (runs.getAndIncrement() == 0) {
                                 assertThat(SqlErrors.isRollback(
@@ -258,9 +268,10 @@ class GuardedParticipantTest {
                                         .isTrue();
                             }
                             handle.execute("INSERT INTO item VALUES ('after')");
+                            return null;
                         },
-                        (handle, call, payload) -> {},
-                        (handle, call, payload) -> {}))) {
+                        (step, payload, none) -> {},
+                        (step, payload, none) -> {}))) {
             assertThat(call(participant, Operation.TRY)).isEqualTo(new BranchReply.Done());
             assertThat(call(participant, Operation.CONFIRM)).isEqualTo(new BranchReply.Done());
         }
@@ -272,11 +283,10 @@ class GuardedParticipantTest {
 
     @Test
     void branchOfAnotherParticipant_onTheSameDatabase_isNotTakenForItsOwn() throws Exception {
-        BranchEndpoint stock = GuardedParticipant.on(pool, new Stubborn(), bytes -> "")
-                .name("stock")
+        BranchEndpoint stock = GuardedParticipant.on(pool, TYPE, new Stubborn())
                 .asksNobody()
                 .open();
-        BranchEndpoint credit = GuardedParticipant.on(pool, new Stubborn(), bytes -> "")
+        BranchEndpoint credit = GuardedParticipant.on(pool, TYPE, new Stubborn())
                 .name("credit")
                 .asksNobody()
                 .open();
@@ -289,11 +299,35 @@ class GuardedParticipantTest {
         credit.close();
     }
 
+    /** Up to release 8, a participant without a type stored its reservations under the name {@code participant}. */
+    @Test
+    void name_findsAndFinishesTheReservationsThatAreStoredUnderIt() throws Exception {
+        try (GuardedParticipant earlier = GuardedParticipant.on(pool, raw("participant"), EveryStep.NOTHING)
+                .asksNobody()
+                .open()) {
+            assertThat(call(earlier, Operation.TRY)).isEqualTo(new BranchReply.Done());
+        }
+        List<Operation> steps = new CopyOnWriteArrayList<>();
+        EveryStep business = step -> steps.add(step.call().operation());
+        GuardedParticipantBuilder<byte[]> builder = GuardedParticipant.on(pool, raw("stock"), business).asksNobody();
+
+        try (GuardedParticipant stock = builder.open()) {
+            assertThat(stock.reservations(10)).isEmpty();
+        }
+        try (GuardedParticipant stock = builder.name("participant").open()) {
+            assertThat(stock.reservations(10)).hasSize(1);
+            assertThat(call(stock, Operation.CONFIRM)).isEqualTo(new BranchReply.Done());
+            assertThat(stock.reservations(10)).isEmpty();
+        }
+        assertThat(steps).containsExactly(Operation.CONFIRM);
+    }
+
     @Test
     void payloadThatCannotBeRead_isRefusedAtTheTry() throws Exception {
-        BranchEndpoint participant = GuardedParticipant.on(pool, new Stubborn(), bytes -> {
-                    throw new IOException("not a message");
-                })
+        Codec<String> unreadable = Codec.of(Codec.text()::write, bytes -> {
+            throw new IOException("not a message");
+        });
+        BranchEndpoint participant = GuardedParticipant.on(pool, ParticipantType.of("stock", unreadable), new Stubborn())
                 .asksNobody()
                 .open();
         assertThat(call(participant, Operation.TRY))
@@ -308,7 +342,7 @@ class GuardedParticipantTest {
 
     @Test
     void closedParticipant_doesNotAnswer() {
-        BranchEndpoint participant = GuardedParticipant.on(pool, new Stubborn(), bytes -> "")
+        BranchEndpoint participant = GuardedParticipant.on(pool, TYPE, new Stubborn())
                 .asksNobody()
                 .open();
         participant.close();
@@ -320,43 +354,43 @@ class GuardedParticipantTest {
     void badDatabasesAndThreads_areRefused(@TempDir Path directory) {
         JdbcDataSource lazy = new JdbcDataSource();
         lazy.setURL("jdbc:h2:" + directory.resolve("lazy"));
-        assertThatThrownBy(() -> GuardedParticipant.on(lazy, new Stubborn(), bytes -> "")
+        assertThatThrownBy(() -> GuardedParticipant.on(lazy, TYPE, new Stubborn())
                         .asksNobody()
                         .open())
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("WRITE_DELAY=0");
         JdbcDataSource nowhere = new JdbcDataSource();
         nowhere.setURL("jdbc:h2:tcp://127.0.0.1:" + FreePort.find() + "/none");
-        assertThatThrownBy(() -> GuardedParticipant.on(nowhere, new Stubborn(), bytes -> "")
+        assertThatThrownBy(() -> GuardedParticipant.on(nowhere, TYPE, new Stubborn())
                         .asksNobody()
                         .open())
                 .isInstanceOf(BackendUnreachableException.class);
         assertThatIllegalArgumentException()
                 .isThrownBy(() ->
-                        GuardedParticipant.on(pool, new Stubborn(), bytes -> "").threads(0))
+                        GuardedParticipant.on(pool, TYPE, new Stubborn()).threads(0))
                 .withMessageContaining("0");
     }
 
     @Test
     void whomToAsk_mustBeSaid() {
         assertThatThrownBy(() ->
-                        GuardedParticipant.on(pool, new Stubborn(), bytes -> "").open())
+                        GuardedParticipant.on(pool, TYPE, new Stubborn()).open())
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("asksNobody");
-        assertThatThrownBy(() -> GuardedParticipant.on(pool, new Stubborn(), bytes -> "")
+        assertThatThrownBy(() -> GuardedParticipant.on(pool, TYPE, new Stubborn())
                         .asks("home", inquiry -> new CompletableFuture<>())
                         .asks("home", inquiry -> new CompletableFuture<>()))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("'home'");
         assertThatIllegalArgumentException()
                 .isThrownBy(() ->
-                        GuardedParticipant.on(pool, new Stubborn(), bytes -> "").reservationTtl(Duration.ZERO))
+                        GuardedParticipant.on(pool, TYPE, new Stubborn()).reservationTtl(Duration.ZERO))
                 .withMessageContaining("PT0S");
     }
 
     @Test
     void logThatCannotBeAsked_isRefused() throws Exception {
-        try (GuardedParticipant participant = GuardedParticipant.on(pool, new Stubborn(), bytes -> "")
+        try (GuardedParticipant participant = GuardedParticipant.on(pool, TYPE, new Stubborn())
                 .asks("another", inquiry -> new CompletableFuture<>())
                 .open()) {
             assertThat(call(participant, Operation.TRY)).isInstanceOfSatisfying(BranchReply.Refused.class, refused -> {

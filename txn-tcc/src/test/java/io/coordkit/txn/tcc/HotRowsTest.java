@@ -1,5 +1,8 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.txn.Codec;
+import io.coordkit.txn.ParticipantType;
+import org.jspecify.annotations.Nullable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariConfig;
@@ -13,7 +16,6 @@ import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnOrigin;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -26,7 +28,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
-import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -68,23 +69,24 @@ class HotRowsTest {
     }
 
     /** Counts each try in both rows. */
-    private final class Hot implements TccParticipant<String> {
+    private final class Hot implements TccSteps<String, Void> {
         @Override
-        public void onTry(Handle handle, BranchCall call, String payload) {
-            runs.merge(call.gid(), 1, Integer::sum);
-            int first = call.gid().hashCode() & 1;
+        public @Nullable Void onTry(StepContext step, String payload) {
+            runs.merge(step.gid(), 1, Integer::sum);
+            int first = step.gid().hashCode() & 1;
             for (int id : new int[] {first, 1 - first}) {
-                handle.execute("UPDATE hot SET tries = tries + 1 WHERE id = ?", id);
+                step.handle().execute("UPDATE hot SET tries = tries + 1 WHERE id = ?", id);
             }
+            return null;
         }
 
         @Override
-        public void onConfirm(Handle handle, BranchCall call, String payload) {
+        public void onConfirm(StepContext step, String payload, @Nullable Void none) {
             throw new UnsupportedOperationException();
         }
 
         @Override
-        public void onCancel(Handle handle, BranchCall call, String payload) {
+        public void onCancel(StepContext step, String payload, @Nullable Void none) {
             throw new UnsupportedOperationException();
         }
     }
@@ -114,7 +116,7 @@ class HotRowsTest {
         TxnOrigin origin =
                 new TxnOrigin("home", "coordinator/1", 1, Instant.now().plus(Duration.ofHours(1)));
         try (GuardedParticipant guarded = GuardedParticipant.on(
-                        pool, new Hot(), bytes -> new String(bytes, StandardCharsets.UTF_8))
+                        pool, ParticipantType.of("participant", Codec.text()), new Hot())
                 .threads(CLIENTS)
                 .asksNobody()
                 .open()) {

@@ -43,7 +43,7 @@ final class InLists implements BranchEndpoint {
                     if (isCompanion(step.call())) {
                         return new byte[] {1};
                     }
-                    business.onTry(step.handle(), step.call(), payload);
+                    business.onTry(step, payload);
                     return nextResult.get();
                 },
                 (step, payload, result) -> {
@@ -51,19 +51,19 @@ final class InLists implements BranchEndpoint {
                         othersWait.join();
                     } else {
                         received.accept(result);
-                        business.onConfirm(step.handle(), step.call(), payload);
+                        business.onConfirm(step, payload, null);
                     }
                 },
                 (step, payload, result) -> {
                     received.accept(result);
-                    business.onCancel(step.handle(), step.call(), payload);
+                    business.onCancel(step, payload, null);
                 },
                 list -> list.items().stream()
                         .filter(item -> !isCompanion(item.call()))
                         .forEach(item -> {
                             listed.incrementAndGet();
                             received.accept(item.result());
-                            business.onConfirm(list.handle(), item.call(), item.request());
+                            business.effect(list.handle(), item.call());
                         }));
         participant = GuardedParticipant.on(
                         source,

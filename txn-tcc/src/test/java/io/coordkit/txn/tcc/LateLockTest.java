@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.testkit.Patiently;
@@ -26,7 +27,6 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import javax.sql.DataSource;
-import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Test;
 
@@ -38,23 +38,12 @@ class LateLockTest {
     /** How many rows another connection could lock, each time before a due reservation was updated. */
     private final Queue<Integer> lockable = new ConcurrentLinkedQueue<>();
 
-    private static final class Reserving implements TccParticipant<String> {
-        @Override
-        public void onTry(Handle handle, BranchCall call, String payload) {}
-
-        @Override
-        public void onConfirm(Handle handle, BranchCall call, String payload) {}
-
-        @Override
-        public void onCancel(Handle handle, BranchCall call, String payload) {}
-    }
-
     @Test
     void dueReservations_cannotBeLockedBeforeTheyArePostponed(PostgreSqlServer postgreSql, MariaDbServer mariaDb) {
         for (SqlServer server : List.of(postgreSql, mariaDb)) {
             lockable.clear();
             String url = server.createDatabase("late_lock");
-            try (BranchEndpoint participant = GuardedParticipant.on(watched(url), new Reserving(), bytes -> "")
+            try (BranchEndpoint participant = GuardedParticipant.on(watched(url), raw("participant"), EveryStep.NOTHING)
                     .reservationTtl(Duration.ofMillis(100))
                     .asks("home", inquiry -> CompletableFuture.completedStage(new InquiryReply.Undecided()))
                     .open()) {

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.saga.KeyGuarantee;
 import static io.coordkit.txn.spi.Operation.CANCEL;
 import static io.coordkit.txn.spi.Operation.CONFIRM;
 import static io.coordkit.txn.spi.Operation.TRY;
@@ -236,7 +237,7 @@ class OtherBranchesTest {
         var builder = kind == Kind.GUARD
                 ? GuardedParticipant.on(database, TYPE, steps)
                 : GuardedParticipant.outside(
-                        database, TYPE, new Card(), OutsideGuarantee.repeatsAnswers(Duration.ofHours(1)));
+                        database, TYPE, new Card(), KeyGuarantee.repeatsAnswers(Duration.ofHours(1)));
         InquiryEndpoint log = inquiry -> {
             asked.complete(inquiry);
             return outcome;

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.saga.KeyGuarantee;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.lock.LockClient;
@@ -227,7 +228,7 @@ class OverloadTest {
             @Override
             public void onCancel(OutsideCall call, String bank, @Nullable Void none) {}
         };
-        return GuardedParticipant.outside(h2(), STOCK, steps, OutsideGuarantee.repeatsAnswers(Duration.ofHours(1)))
+        return GuardedParticipant.outside(h2(), STOCK, steps, KeyGuarantee.repeatsAnswers(Duration.ofHours(1)))
                 .asksNobody();
     }
 

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -27,11 +28,10 @@ class PostgreSqlGuardTest extends SqlServerGuardContract {
         Jdbi.create(database()).useHandle(handle -> handle.execute("CREATE TABLE item (id VARCHAR(50) PRIMARY KEY)"));
     }
 
-    private static BranchReply call(TccParticipant.Step<String> business, String gid) throws Exception {
-        TccParticipant.Step<String> nothing = (handle, call, payload) -> {};
+    private static BranchReply call(EveryStep business, String gid) throws Exception {
         TxnOrigin origin = new TxnOrigin("home", "coordinator/1", 1, Instant.EPOCH);
         try (GuardedParticipant participant = GuardedParticipant.on(
-                        database(), TccParticipant.of(business, nothing, nothing), bytes -> "")
+                        database(), raw("stock"), business)
                 .asksNobody()
                 .open()) {
             return participant
@@ -58,9 +58,9 @@ class PostgreSqlGuardTest extends SqlServerGuardContract {
     void businessCodeThatSwallowsAFailure_isNotTakenForDone() {
         String gid = "swallowed-" + UUID.randomUUID();
         assertThatThrownBy(() -> call(
-                        (handle, call, payload) -> {
+                        step -> {
                             try {
-                                insertTwice(handle, gid);
+                                insertTwice(step.handle(), gid);
                             } catch (JdbiException e) {
                                 // The code continues as if nothing had happened.
                             }
@@ -75,12 +75,12 @@ class PostgreSqlGuardTest extends SqlServerGuardContract {
     void businessCodeThatReturnsToASavepoint_isDone() throws Exception {
         String gid = "repaired-" + UUID.randomUUID();
         assertThat(call(
-                        (handle, call, payload) -> {
-                            handle.savepoint("before");
+                        step -> {
+                            step.handle().savepoint("before");
                             try {
-                                insertTwice(handle, gid);
+                                insertTwice(step.handle(), gid);
                             } catch (JdbiException e) {
-                                handle.rollbackToSavepoint("before");
+                                step.handle().rollbackToSavepoint("before");
                             }
                         },
                         gid))

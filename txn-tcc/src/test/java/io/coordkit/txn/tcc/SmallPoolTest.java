@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -48,15 +49,8 @@ class SmallPoolTest {
     }
 
     private static GuardedParticipant stock(DataSource database) {
-        TccParticipant.Step<String> giveBack =
-                (db, call, payload) -> db.execute("UPDATE stock SET reserved = reserved - 1");
-        return GuardedParticipant.on(
-                        database,
-                        TccParticipant.of(
-                                (db, call, payload) -> db.execute("UPDATE stock SET reserved = reserved + 1"),
-                                giveBack,
-                                giveBack),
-                        bytes -> "")
+        EveryStep business = step -> step.handle().execute("UPDATE stock SET reserved = reserved + ?", step.call().operation() == Operation.TRY ? 1 : -1);
+        return GuardedParticipant.on(database, raw("stock"), business)
                 .asksNobody()
                 .open();
     }
@@ -83,7 +77,7 @@ class SmallPoolTest {
                 .timeout(Duration.ofMinutes(1))
                 .run(
                         tx -> {
-                            tx.enlist("stock", new byte[0]);
+                            tx.enlist(raw("stock"), new byte[0]);
                             return name;
                         },
                         (connection, value) -> {

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.txn.Payload;
@@ -53,11 +54,11 @@ class StepActionsTest {
     }
 
     /** Calls a participant all of whose steps are this one, and returns the last reply. */
-    private BranchReply call(TccParticipant.Step<byte[]> step, Operation... operations) throws Exception {
+    private BranchReply call(EveryStep step, Operation... operations) throws Exception {
         TxnOrigin origin =
                 new TxnOrigin("home", "coordinator/1", 1, Instant.now().plusSeconds(600));
         BranchReply reply = new BranchReply.ReadOnly();
-        try (GuardedParticipant stock = GuardedParticipant.on(pool, TccParticipant.of(step, step, step), bytes -> bytes)
+        try (GuardedParticipant stock = GuardedParticipant.on(pool, raw("stock"), step)
                 .asksNobody()
                 .open()) {
             for (Operation operation : operations) {
@@ -73,7 +74,7 @@ class StepActionsTest {
     @Test
     void afterCommit_runsWhenTheWritesAreVisible_andNotForARepeatedCall() throws Exception {
         call(
-                (db, call, payload) -> write(db, call.operation().name()),
+                step -> write(step.handle(), step.call().operation().name()),
                 Operation.TRY,
                 Operation.TRY,
                 Operation.CONFIRM,
@@ -84,8 +85,8 @@ class StepActionsTest {
     @Test
     void afterRollback_runsIfTheTryIsRefused() throws Exception {
         BranchReply reply = call(
-                (db, call, payload) -> {
-                    write(db, "try");
+                step -> {
+                    write(step.handle(), "try");
                     throw new RefusedException("sold out");
                 },
                 Operation.TRY);
@@ -97,8 +98,8 @@ class StepActionsTest {
     void eachAttempt_runsOnlyItsOwnActions() throws Exception {
         AtomicInteger attempts = new AtomicInteger();
         call(
-                (db, call, payload) -> {
-                    write(db, "attempt " + attempts.incrementAndGet());
+                step -> {
+                    write(step.handle(), "attempt " + attempts.incrementAndGet());
                     if (attempts.get() == 1) {
                         throw new SQLTransactionRollbackException("the loser of a deadlock", "40001");
                     }
@@ -110,9 +111,9 @@ class StepActionsTest {
     @Test
     void actionsOfFurtherHandlesAndInnerTransactions_waitForTheCommitOfTheStep() throws Exception {
         call(
-                (db, call, payload) -> {
-                    db.useTransaction(same -> write(same, "inner"));
-                    db.getJdbi().useHandle(further -> write(further, "further"));
+                step -> {
+                    step.handle().useTransaction(same -> write(same, "inner"));
+                    step.handle().getJdbi().useHandle(further -> write(further, "further"));
                 },
                 Operation.TRY);
         assertThat(actions).containsExactly("inner committed 2", "further committed 2");
@@ -121,11 +122,11 @@ class StepActionsTest {
     @Test
     void failingAction_changesNoReply() throws Exception {
         BranchReply reply = call(
-                (db, call, payload) -> {
-                    db.afterCommit(() -> {
+                step -> {
+                    step.handle().afterCommit(() -> {
                         throw new NoClassDefFoundError("mail");
                     });
-                    db.getJdbi().useHandle(further -> write(further, "further"));
+                    step.handle().getJdbi().useHandle(further -> write(further, "further"));
                 },
                 Operation.TRY);
         assertThat(reply).isInstanceOf(BranchReply.Done.class);

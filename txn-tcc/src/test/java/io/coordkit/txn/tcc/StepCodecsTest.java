@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc;
 
+import io.coordkit.saga.KeyGuarantee;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -78,7 +79,7 @@ class StepCodecsTest {
     @ValueSource(booleans = {false, true})
     void anOutsideCallWithAnUnreadableResult_isUndone(boolean remembersCancels) {
         PaymentService service = new PaymentService(remembersCancels);
-        OutsideGuarantee guarantee = PaymentSteps.guarantee(remembersCancels, Duration.ofDays(1));
+        KeyGuarantee guarantee = PaymentSteps.guarantee(remembersCancels, Duration.ofDays(1));
         try (GuardedParticipant participant = GuardedParticipant.outside(
                         pool, UNREADABLE, new PaymentSteps(service), guarantee)
                 .asksNobody()

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase.connections;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static io.coordkit.txn.twophase.TestShop.MAX_WAIT;
 import static io.coordkit.txn.twophase.TestShop.call;
 import static io.coordkit.txn.twophase.TestShop.insert;
@@ -68,7 +69,7 @@ class AwkwardSourcesTest {
                     .home("home")
                     .participant("other", other));
             run(coordinator, shop.name() + "-1", tx -> write(tx, insert("a")));
-            run(coordinator, shop.name() + "-2", tx -> write(tx, insert("b")) + tx.enlist("other", new byte[1]));
+            run(coordinator, shop.name() + "-2", tx -> write(tx, insert("b")) + tx.enlist(raw("other"), new byte[1]));
             for (Operation each : List.of(Operation.CAN_COMMIT, Operation.PRE_COMMIT, Operation.CONFIRM)) {
                 assertThat(call(other, shop.name(), each)).isEqualTo(new BranchReply.Done());
             }

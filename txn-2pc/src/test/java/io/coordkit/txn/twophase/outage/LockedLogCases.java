@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase.outage;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static io.coordkit.txn.twophase.TestShop.insert;
 import static io.coordkit.txn.twophase.TestShop.write;
 import static io.coordkit.txn.twophase.TwoPhaseFixture.execute;
@@ -101,7 +102,7 @@ abstract class LockedLogCases {
     private String writeAndLock(TwoPhaseTransaction tx, String tables) throws SQLException {
         write(tx, insert("a"));
         dump.execute("LOCK TABLES " + tables);
-        return tx.enlist("remote", new byte[0]);
+        return tx.enlist(raw("remote"), new byte[0]);
     }
 
     private boolean isPrepared() {

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase.outage;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -148,7 +149,7 @@ class SilentServerTest {
                 .maxAttempts(2)
                 .participant("stock", votesOnly)
                 .open()) {
-            assertThat(coordinator.begin("last").timeout(MAX_WAIT).run(tx -> tx.enlist("stock", new byte[0])))
+            assertThat(coordinator.begin("last").timeout(MAX_WAIT).run(tx -> tx.enlist(raw("stock"), new byte[0])))
                     .isInstanceOf(Outcome.Committed.class);
             Patiently.await(
                     "the last attempt",

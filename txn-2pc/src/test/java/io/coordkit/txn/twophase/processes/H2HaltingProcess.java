@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase.processes;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import io.coordkit.testkit.txn.SharedHalt;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TwoPhase;
@@ -60,7 +61,7 @@ final class H2HaltingProcess {
                         }
                     }
                     if (refused) {
-                        tx.enlist("unwilling", new byte[0]);
+                        tx.enlist(raw("unwilling"), new byte[0]);
                     }
                     return "value";
                 });

@@ -1,9 +1,10 @@
 package io.coordkit.txn.tcc.bank;
 
+import io.coordkit.txn.tcc.ConfirmList;
+import io.coordkit.txn.tcc.TccListSteps;
+import org.jspecify.annotations.Nullable;
+import io.coordkit.txn.tcc.StepContext;
 import io.coordkit.txn.RefusedException;
-import io.coordkit.txn.spi.BranchCall;
-import io.coordkit.txn.tcc.TccParticipant;
-import io.coordkit.txn.tcc.TccSteps;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
@@ -15,7 +16,7 @@ import org.jdbi.v3.core.Jdbi;
  * Accounts in one database. A try reserves an outgoing amount or announces an incoming one; a confirm makes it final. A
  * payload contains {@code out} or {@code in}, the account, and the amount.
  */
-final class BankAccounts implements TccParticipant<String[]> {
+final class BankAccounts implements TccListSteps<String[], Void> {
     static final int FUNDS = 1_000;
     /** States of branches as the guard stores them. */
     static final int TRIED = 1;
@@ -51,40 +52,37 @@ final class BankAccounts implements TccParticipant<String[]> {
     }
 
     @Override
-    public void onTry(Handle handle, BranchCall call, String[] payload) {
+    public @Nullable Void onTry(StepContext step, String[] payload) {
         if (isIn(payload)) {
-            change(handle, payload, "coming = coming + :amount");
-        } else if (change(handle, payload, "balance = balance - :amount, frozen = frozen + :amount") == 0) {
+            change(step.handle(), payload, "coming = coming + :amount");
+        } else if (change(step.handle(), payload, "balance = balance - :amount, frozen = frozen + :amount") == 0) {
             throw new RefusedException("account " + payload[1] + " has no " + payload[2] + " left");
         }
+        return null;
     }
 
     @Override
-    public void onConfirm(Handle handle, BranchCall call, String[] payload) {
-        change(
-                handle,
+    public void onConfirm(StepContext step, String[] payload, @Nullable Void none) {
+        confirm(step.handle(), payload);
+    }
+
+    @Override
+    public void onConfirmList(ConfirmList<String[], Void> list) {
+        list.items().forEach(item -> confirm(list.handle(), item.request()));
+    }
+
+    private static void confirm(Handle handle, String[] payload) {
+        change(handle,
                 payload,
                 isIn(payload) ? "coming = coming - :amount, balance = balance + :amount" : "frozen = frozen - :amount");
     }
 
     @Override
-    public void onCancel(Handle handle, BranchCall call, String[] payload) {
+    public void onCancel(StepContext step, String[] payload, @Nullable Void none) {
         change(
-                handle,
+                step.handle(),
                 payload,
                 isIn(payload) ? "coming = coming - :amount" : "frozen = frozen - :amount, balance = balance + :amount");
-    }
-
-    /** Returns these steps with a confirm for lists. */
-    TccSteps<String[], Void> withLists() {
-        return TccSteps.of(
-                (step, payload) -> {
-                    onTry(step.handle(), step.call(), payload);
-                    return null;
-                },
-                (step, payload, none) -> onConfirm(step.handle(), step.call(), payload),
-                (step, payload, none) -> onCancel(step.handle(), step.call(), payload),
-                list -> list.items().forEach(item -> onConfirm(list.handle(), item.call(), item.request())));
     }
 
     private static boolean isIn(String[] payload) {

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc.bank;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.CoordException;
@@ -133,16 +134,14 @@ final class BankProcess {
         int amount = random.nextInt(2, 300);
         boolean split = banks > 2 && random.nextInt(3) == 0;
         Outcome<String> outcome = tcc.begin(gid).run(tx -> {
-            tx.enlist(participant(from), BankAccounts.payload("out", random.nextInt(accounts), amount));
+            tx.enlist(raw(participant(from)), BankAccounts.payload("out", random.nextInt(accounts), amount));
             LockSupport.parkNanos(PAUSE.toNanos());
             int part = split ? amount / 2 : amount;
             if (split) {
-                tx.enlist(
-                        participant((from + 2) % banks),
+                tx.enlist(raw(participant((from + 2) % banks)),
                         BankAccounts.payload("in", random.nextInt(accounts), amount - part));
             }
-            return tx.enlist(
-                    participant((from + 1) % banks), BankAccounts.payload("in", random.nextInt(accounts), part));
+            return tx.enlist(raw(participant((from + 1) % banks)), BankAccounts.payload("in", random.nextInt(accounts), part));
         });
         System.out.println(gid + " " + outcome.getClass().getSimpleName());
     }
@@ -158,7 +157,7 @@ final class BankProcess {
         return GuardedParticipant.on(
                         pool,
                         ParticipantType.of(participant(bank), payloads),
-                        new BankAccounts(Jdbi.create(pool), accounts).withLists())
+                        new BankAccounts(Jdbi.create(pool), accounts))
                 .reservationTtl(Duration.ofMillis(500))
                 .asks("default", LogInquiries.on(log))
                 .open();

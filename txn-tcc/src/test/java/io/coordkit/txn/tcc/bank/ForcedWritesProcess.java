@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc.bank;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.core.FileTxnLog;
@@ -57,8 +58,8 @@ public final class ForcedWritesProcess {
     private static boolean isCommitted(Tcc tcc, String gid) {
         try {
             return tcc.begin(gid).run(tx -> {
-                        tx.enlist("left", new byte[100]);
-                        return tx.enlist("right", new byte[100]);
+                        tx.enlist(raw("left"), new byte[100]);
+                        return tx.enlist(raw("right"), new byte[100]);
                     })
                     instanceof Outcome.Committed;
         } catch (InterruptedException e) {

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc.bank;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -169,7 +170,7 @@ class ForcedWritesTest {
                 double together = forcesOf(
                         pid,
                         i -> assertThat(tcc.begin("together-" + i)
-                                        .run(tx -> tx.enlist("willing", new byte[100]), (connection, value) -> {
+                                        .run(tx -> tx.enlist(raw("willing"), new byte[100]), (connection, value) -> {
                                             try (Statement insert = connection.createStatement()) {
                                                 insert.execute("INSERT INTO orders VALUES ('together-" + i + "')");
                                             }
@@ -177,7 +178,7 @@ class ForcedWritesTest {
                                 .isInstanceOf(Outcome.Committed.class));
                 double apart = forcesOf(pid, i -> {
                     shop.execute("INSERT INTO orders VALUES (?)", "apart-" + i);
-                    assertThat(tcc.begin("apart-" + i).run(tx -> tx.enlist("willing", new byte[100])))
+                    assertThat(tcc.begin("apart-" + i).run(tx -> tx.enlist(raw("willing"), new byte[100])))
                             .isInstanceOf(Outcome.Committed.class);
                 });
                 System.out.printf(

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc.coordinator;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -75,8 +76,8 @@ class AbortCodesTest {
 
     private TxnFacts facts(String gid, String participant, Duration timeout) throws InterruptedException {
         Outcome<String> outcome = tcc.begin(gid).timeout(timeout).run(tx -> {
-            tx.enlist("willing", new byte[0]);
-            tx.enlist(participant, new byte[0]);
+            tx.enlist(raw("willing"), new byte[0]);
+            tx.enlist(raw(participant), new byte[0]);
             return participant;
         });
         assertThat(outcome).isInstanceOf(Outcome.Aborted.class);
@@ -121,7 +122,7 @@ class AbortCodesTest {
 
     @Test
     void theCause_isEmptyUnlessTheTransactionIsAborted() throws InterruptedException {
-        assertThat(tcc.begin("committed").timeout(LONG).run(tx -> tx.enlist("willing", new byte[0])))
+        assertThat(tcc.begin("committed").timeout(LONG).run(tx -> tx.enlist(raw("willing"), new byte[0])))
                 .isInstanceOf(Outcome.Committed.class);
         assertThat(tcc.abortCause("committed")).isEmpty();
         assertThat(tcc.abortCause("undecided")).isEmpty();
@@ -153,13 +154,13 @@ class AbortCodesTest {
                 })
                 .open()) {
             Callable<Outcome<String>> call = () ->
-                    narrow.begin("first").timeout(Duration.ofSeconds(4)).run(tx -> tx.enlist("silent", new byte[0]));
+                    narrow.begin("first").timeout(Duration.ofSeconds(4)).run(tx -> tx.enlist(raw("silent"), new byte[0]));
             FutureTask<Outcome<String>> first = new FutureTask<>(call);
             new Thread(first, "first").start();
             assertThat(tried.await(60, TimeUnit.SECONDS)).isTrue();
             assertThat(narrow.begin("second")
                             .timeout(Duration.ofMillis(500))
-                            .run(tx -> tx.enlist("silent", new byte[0])))
+                            .run(tx -> tx.enlist(raw("silent"), new byte[0])))
                     .isInstanceOf(Outcome.Aborted.class);
             AbortCause second = narrow.abortCause("second").orElseThrow();
             if (first.isDone() || second.participant().isEmpty()) {

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc.coordinator;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.txn.Outcome;
@@ -58,7 +59,7 @@ class CallingThreadTest {
                 last = tcc.begin("order-" + i)
                         .timeout(timeout)
                         .awaitPhase2(Duration.ofSeconds(20))
-                        .run(tx -> tx.enlist("stock", new byte[0]));
+                        .run(tx -> tx.enlist(raw("stock"), new byte[0]));
             }
             return last;
         }

@@ -20,7 +20,6 @@ import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.TccCoordinator;
-import io.coordkit.txn.tcc.TccParticipant;
 import io.coordkit.txn.tcc.TccSteps;
 import java.io.IOException;
 import java.time.Duration;
@@ -56,11 +55,10 @@ class CallsInTheBodyTest {
             .open();
     private final GuardedParticipant plain = GuardedParticipant.on(
                     database,
-                    TccParticipant.<String>of(
-                            (db, call, request) -> steps.add("plain try"),
-                            (db, call, request) -> {},
-                            (db, call, request) -> {}),
-                    Codec.text())
+                    PLAIN, TccSteps.of((step, request) -> {
+steps.add("plain try");
+return null;
+}, (step, request, none) -> {}, (step, request, none) -> {}))
             .asksNobody()
             .open();
     private final Tcc tcc = TccCoordinator.builder()

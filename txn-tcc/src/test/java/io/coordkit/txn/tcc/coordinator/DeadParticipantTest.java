@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc.coordinator;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -117,7 +118,7 @@ class DeadParticipantTest {
     private static void abort(Tcc tcc, String gid, Duration timeout) {
         try {
             Outcome<String> outcome = tcc.begin(gid).timeout(timeout).run(tx -> {
-                tx.enlist("busy", new byte[0]);
+                tx.enlist(raw("busy"), new byte[0]);
                 return "value";
             });
             assertThat(outcome).isInstanceOf(Outcome.Aborted.class);
@@ -196,7 +197,7 @@ class DeadParticipantTest {
                                     .timeout(ofSeconds(1))
                                     .run(tx -> {
                                         for (String participant : participants) {
-                                            tx.enlist(participant, new byte[0]);
+                                            tx.enlist(raw(participant), new byte[0]);
                                         }
                                         return "value";
                                     });

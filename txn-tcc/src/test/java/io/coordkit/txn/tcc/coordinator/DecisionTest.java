@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc.coordinator;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -77,7 +78,7 @@ class DecisionTest {
             return method.invoke(log, arguments);
         };
         try (Tcc tcc = coordinator(proxy(overtaken)).open()) {
-            Outcome<String> outcome = tcc.begin("order").timeout(LONG).run(tx -> tx.enlist("stock", new byte[0]));
+            Outcome<String> outcome = tcc.begin("order").timeout(LONG).run(tx -> tx.enlist(raw("stock"), new byte[0]));
 
             assertThatThrownBy(outcome::orElseThrow).hasStackTraceContaining("[payments] instead of [stock]");
         }

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc.coordinator;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.testkit.Patiently;
@@ -51,8 +52,8 @@ class GivenUpTransactionsTest {
 
     private void run(String gid) throws InterruptedException {
         tcc.begin(gid).timeout(LONG).run(tx -> {
-            tx.enlist("stock", new byte[] {1});
-            return tx.enlist("mail", new byte[] {2});
+            tx.enlist(raw("stock"), new byte[] {1});
+            return tx.enlist(raw("mail"), new byte[] {2});
         });
     }
 

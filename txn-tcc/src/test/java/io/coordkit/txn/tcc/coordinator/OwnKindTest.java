@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc.coordinator;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -53,7 +54,7 @@ class OwnKindTest {
                 })
                 .open()) {
             assertThat(confirmed.get(60, TimeUnit.SECONDS)).isEqualTo("reserved");
-            tcc.begin("new").timeout(Duration.ofMinutes(1)).run(tx -> tx.enlist("stock", new byte[0]));
+            tcc.begin("new").timeout(Duration.ofMinutes(1)).run(tx -> tx.enlist(raw("stock"), new byte[0]));
         }
 
         assertThat(log.find("prepared").orElseThrow().epoch()).isEqualTo(1);
@@ -66,7 +67,7 @@ class OwnKindTest {
         TxnLog log = SqlTxnLog.using(database);
         leave(log, "invoice", "stock", "two-phase");
         leave(log, "of-the-first-release", "stock", "");
-        TccBody<String> reserve = tx -> tx.enlist("stock", new byte[1]);
+        TccBody<String> reserve = tx -> tx.enlist(raw("stock"), new byte[1]);
 
         try (Tcc tcc = TccCoordinator.builder()
                 .log(log)

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc.coordinator;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -95,7 +96,7 @@ class RunOnceTest {
 
     private Outcome<String> order(Tcc on) throws InterruptedException {
         runs.incrementAndGet();
-        return on.begin(GID).timeout(MAX_WAIT).run(tx -> tx.enlist("stock", new byte[0]));
+        return on.begin(GID).timeout(MAX_WAIT).run(tx -> tx.enlist(raw("stock"), new byte[0]));
     }
 
     private Outcome<Void> once() throws InterruptedException {

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc.coordinator;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -51,7 +52,7 @@ class SecondPhaseTest {
         return tcc.begin("gid")
                 .timeout(LONG)
                 .awaitPhase2(LONG.multipliedBy(10))
-                .run(tx -> tx.enlist("stock", new byte[0]));
+                .run(tx -> tx.enlist(raw("stock"), new byte[0]));
     }
 
     @Test
@@ -81,7 +82,7 @@ class SecondPhaseTest {
                 : CompletableFuture.completedStage(new BranchReply.Refused(Code.HEURISTIC, "rolled back by hand"));
         try (Tcc first = coordinator("first", failing);
                 Tcc second = coordinator("second", WILLING)) {
-            first.begin("gid").timeout(LONG).run(tx -> tx.enlist("stock", new byte[0]));
+            first.begin("gid").timeout(LONG).run(tx -> tx.enlist(raw("stock"), new byte[0]));
             Patiently.await(
                     "it needs attention",
                     LONG,
@@ -104,7 +105,7 @@ class SecondPhaseTest {
         PrintStream before = System.err;
         System.setErr(new PrintStream(logged, true, UTF_8));
         try (Tcc tcc = coordinator("first", silent)) {
-            tcc.begin("gid").timeout(LONG).run(tx -> tx.enlist("stock", new byte[0]));
+            tcc.begin("gid").timeout(LONG).run(tx -> tx.enlist(raw("stock"), new byte[0]));
             tcc.admin().force("gid", true, "repaired\nERROR \u001b[2J");
         } finally {
             System.setErr(before);

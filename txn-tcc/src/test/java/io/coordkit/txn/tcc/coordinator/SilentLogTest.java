@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc.coordinator;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -42,7 +43,7 @@ class SilentLogTest {
                     .participant("stock", call -> CompletableFuture.completedStage(answer(call, told))))) {
                 Outcome<String> outcome = tcc.begin("silent").timeout(TIMEOUT).run(tx -> {
                     server.pause();
-                    return tx.enlist("stock", new byte[0]);
+                    return tx.enlist(raw("stock"), new byte[0]);
                 });
                 assertThat(outcome).isInstanceOf(Outcome.Unknown.class);
                 assertThat(((Outcome.Unknown<String>) outcome).cause())

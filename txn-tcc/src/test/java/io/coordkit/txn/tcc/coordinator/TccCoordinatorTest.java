@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc.coordinator;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -76,7 +77,7 @@ class TccCoordinatorTest {
                 .callTimeout(LONG)
                 .observer(events::add)
                 .open()) {
-            tcc.begin("gid").timeout(LONG).run(tx -> tx.enlist("stock", new byte[0]));
+            tcc.begin("gid").timeout(LONG).run(tx -> tx.enlist(raw("stock"), new byte[0]));
             assertThat(next()).isEqualTo(new CoordEvent.TxnRecovered(0));
             assertThat(next()).isEqualTo(new CoordEvent.TxnBegan("gid", 1));
             assertThat(next()).isEqualTo(new CoordEvent.TxnBranchCalled("gid", "1", "TRY", 1, "done"));
@@ -125,7 +126,7 @@ class TccCoordinatorTest {
                         .log(SqlTxnLog.using(elsewhere))
                         .participant("stock", participant)
                         .open()) {
-            other.begin("gid").timeout(LONG).run(tx -> tx.enlist("stock", new byte[0]));
+            other.begin("gid").timeout(LONG).run(tx -> tx.enlist(raw("stock"), new byte[0]));
             Inquiry inquiry = new Inquiry("gid", "1", origins.take());
             assertThatThrownBy(() -> answer(asked, inquiry))
                     .hasMessageContainingAll("Coordkit.on(...).name(...)", "coordkit.tcc.replaces");
@@ -217,7 +218,7 @@ class TccCoordinatorTest {
                 .open()) {
             Callable<Outcome<String>> transaction = () -> tcc.begin("gid")
                     .timeout(Duration.ofMillis(500))
-                    .run(tx -> tx.enlist("stock", new byte[0]).toString());
+                    .run(tx -> tx.enlist(raw("stock"), new byte[0]).toString());
             assertThat(Crowd.run(List.of(transaction), Duration.ofSeconds(20)))
                     .singleElement()
                     .isInstanceOfSatisfying(Outcome.Aborted.class, aborted -> {
@@ -248,7 +249,7 @@ class TccCoordinatorTest {
                 .participant("stock", contradicting)
                 .observer(events::add)
                 .open()) {
-            tcc.begin("gid").timeout(LONG).run(tx -> tx.enlist("stock", new byte[0]));
+            tcc.begin("gid").timeout(LONG).run(tx -> tx.enlist(raw("stock"), new byte[0]));
             while (!(next() instanceof CoordEvent.TxnNeedsAttention)) {
                 // earlier events
             }
@@ -270,7 +271,7 @@ class TccCoordinatorTest {
         };
         try (Tcc tcc =
                 TccCoordinator.builder().log(log).participant("stock", asking).open()) {
-            assertThat(tcc.begin("gid").timeout(LONG).awaitPhase2(LONG).run(tx -> tx.enlist("stock", new byte[0])))
+            assertThat(tcc.begin("gid").timeout(LONG).awaitPhase2(LONG).run(tx -> tx.enlist(raw("stock"), new byte[0])))
                     .isInstanceOf(Outcome.Aborted.class);
             assertThat(cancels).hasValueGreaterThanOrEqualTo(2);
         }

@@ -1,5 +1,6 @@
 package io.coordkit.txn.tcc.external;
 
+import io.coordkit.saga.KeyGuarantee;
 import static io.coordkit.txn.spi.Operation.CANCEL;
 import static io.coordkit.txn.spi.Operation.CONFIRM;
 import static io.coordkit.txn.spi.Operation.TRY;
@@ -24,7 +25,6 @@ import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.spi.TxnOrigin;
 import io.coordkit.txn.tcc.GuardedParticipant;
-import io.coordkit.txn.tcc.OutsideGuarantee;
 import io.coordkit.txn.tcc.Reservation;
 import io.coordkit.txn.tcc.TccCoordinator;
 import java.io.ByteArrayOutputStream;
@@ -292,6 +292,6 @@ class OutsideParticipantTest {
         assertThatThrownBy(() -> PaymentSteps.participant(pool, service, MEMORY).locking(unused, LONG, List::of))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("payments");
-        assertThatThrownBy(() -> OutsideGuarantee.repeatsAnswers(Duration.ZERO)).hasMessageContaining("memory");
+        assertThatThrownBy(() -> KeyGuarantee.repeatsAnswers(Duration.ZERO)).hasMessageContaining("memory");
     }
 }

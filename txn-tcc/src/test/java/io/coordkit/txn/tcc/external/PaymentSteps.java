@@ -1,12 +1,12 @@
 package io.coordkit.txn.tcc.external;
 
+import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.testkit.txn.PaymentService;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.GuardedParticipantBuilder;
 import io.coordkit.txn.tcc.OutsideCall;
-import io.coordkit.txn.tcc.OutsideGuarantee;
 import io.coordkit.txn.tcc.OutsideSteps;
 import java.time.Duration;
 import javax.sql.DataSource;
@@ -17,8 +17,8 @@ public record PaymentSteps(PaymentService service) implements OutsideSteps<Strin
     public static final ParticipantType<String, String> TYPE =
             ParticipantType.of("payments", Codec.text(), Codec.text());
 
-    public static OutsideGuarantee guarantee(boolean remembersCancels, Duration memory) {
-        return remembersCancels ? OutsideGuarantee.remembersCancels(memory) : OutsideGuarantee.repeatsAnswers(memory);
+    public static KeyGuarantee guarantee(boolean remembersCancels, Duration memory) {
+        return remembersCancels ? KeyGuarantee.remembersCancels(memory) : KeyGuarantee.repeatsAnswers(memory);
     }
 
     public static GuardedParticipantBuilder<String> participant(

@@ -1,5 +1,7 @@
 package outside.shop;
 
+import io.coordkit.txn.Codec;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.id.IdGenerator;
 import io.coordkit.lock.Hold;
 import io.coordkit.spring.Locked;
@@ -42,7 +44,7 @@ public class Shop {
 
         @Locked("sku:#{#sku}")
         public String sell(String sku, Hold hold) throws InterruptedException {
-            var outcome = tcc.begin("order-" + ids.next()).run(tx -> tx.enlist("stock", sku.getBytes()));
+            var outcome = tcc.begin("order-" + ids.next()).run(tx -> tx.enlist(ParticipantType.of("stock", Codec.text()), sku));
             return outcome + " held with token " + hold.token();
         }
     }

@@ -1,5 +1,6 @@
 package io.coordkit.console.internal.web;
 
+import io.coordkit.saga.KeyGuarantee;
 import static io.coordkit.txn.spi.Operation.CANCEL;
 import static io.coordkit.txn.spi.Operation.CONFIRM;
 import static io.coordkit.txn.spi.Operation.TRY;
@@ -19,7 +20,6 @@ import io.coordkit.txn.spi.TxnOrigin;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.GuardedParticipantBuilder;
 import io.coordkit.txn.tcc.OutsideCall;
-import io.coordkit.txn.tcc.OutsideGuarantee;
 import io.coordkit.txn.tcc.OutsideSteps;
 import io.coordkit.txn.tcc.TccSteps;
 import java.time.Duration;
@@ -53,7 +53,7 @@ final class FailingBranch implements OutsideSteps<String, String>, AutoCloseable
                 (step, order, id) -> end(CONFIRM, id),
                 (step, order, id) -> end(CANCEL, id));
         GuardedParticipantBuilder<String> builder = isExternal
-                ? GuardedParticipant.outside(pool, TYPE, this, OutsideGuarantee.repeatsAnswers(Duration.ofDays(1)))
+                ? GuardedParticipant.outside(pool, TYPE, this, KeyGuarantee.repeatsAnswers(Duration.ofDays(1)))
                 : GuardedParticipant.on(pool, TYPE, local);
         participant = builder.asksNobody().open();
         if (failing != TRY) {

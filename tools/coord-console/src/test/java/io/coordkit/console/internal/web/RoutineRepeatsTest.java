@@ -1,5 +1,6 @@
 package io.coordkit.console.internal.web;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -119,8 +120,8 @@ class RoutineRepeatsTest {
         try (Coordkit kit = Patiently.open(
                 () -> Coordkit.open(CoordkitConfig.fromMap(settings).withClients(Map.of("both", both))))) {
             var unused = kit.tcc().begin("order").timeout(Shop.MAX_WAIT).run(tx -> {
-                tx.enlist("stock", new byte[1]);
-                return tx.enlist("bank", new byte[1]);
+                tx.enlist(raw("stock"), new byte[1]);
+                return tx.enlist(raw("bank"), new byte[1]);
             });
             awaitNote(kit, "(bank): 1 attempts");
             Section section = LiveSections.of(LiveParts.of(kit)).get(0);

@@ -1,5 +1,6 @@
 package io.coordkit.console.internal.web;
 
+import static io.coordkit.testkit.internal.RawType.raw;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.coordkit.Coordkit;
@@ -98,9 +99,9 @@ final class Shop implements AutoCloseable {
     /** Runs a transaction, and waits until it needs attention. */
     void order(String gid, String... participants) throws InterruptedException {
         kit.tcc().begin(gid).timeout(MAX_WAIT).run(tx -> {
-            tx.enlist("orders", new byte[24]);
+            tx.enlist(raw("orders"), new byte[24]);
             for (String participant : participants) {
-                tx.enlist(participant, new byte[40]);
+                tx.enlist(raw(participant), new byte[40]);
             }
             return gid;
         });

@@ -4,7 +4,6 @@ import io.coordkit.internal.logging.Runbook;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
-import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.core.internal.participant.SettledResults;
 import io.coordkit.txn.internal.PayloadChecks;
@@ -25,7 +24,7 @@ import org.slf4j.LoggerFactory;
  *
  * @param results empty if the try returns no result
  */
-public record StepCodecs<Q, R>(PayloadReader<Q> requests, Optional<Codec<R>> results) {
+public record StepCodecs<Q, R>(Codec<Q> requests, Optional<Codec<R>> results) {
     private static final Logger log = LoggerFactory.getLogger(LoggerNames.PARTICIPANT);
 
     public static <Q, R> StepCodecs<Q, R> of(ParticipantType<Q, R> type) {
