@@ -91,11 +91,8 @@ public interface FencedLock extends Lock {
      *
      * @throws LockUnreachableException if the store did not answer
      * @throws io.coordkit.ConfigurationException if an application's own backend does not support inspection
-     * @throws UnsupportedOperationException if an application's own {@code FencedLock} does not override this method
      */
-    default boolean isLocked() {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot tell whether it is locked");
-    }
+    boolean isLocked();
 
     /**
      * Acquires the lock, and waits up to 366 days for it, also while the store is unreachable.

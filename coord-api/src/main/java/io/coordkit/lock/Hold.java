@@ -97,9 +97,7 @@ public interface Hold extends AutoCloseable {
      * @throws IllegalArgumentException if the time is out of range
      * @throws UnsupportedOperationException if the lock has no lease, because such a lock is renewed automatically
      */
-    default void extend(Duration atMost) throws InterruptedException {
-        throw new UnsupportedOperationException(getClass().getName() + " has no lease");
-    }
+    void extend(Duration atMost) throws InterruptedException;
 
     /**
      * As {@link #extend(Duration)}, but also replaces the minimum time.
@@ -108,9 +106,7 @@ public interface Hold extends AutoCloseable {
      * @throws UnsupportedOperationException if this is a hold of a {@link ReadWriteMutex}, and {@code atLeast} is not
      *     zero
      */
-    default void extend(Duration atLeast, Duration atMost) throws InterruptedException {
-        throw new UnsupportedOperationException(getClass().getName() + " has no lease");
-    }
+    void extend(Duration atLeast, Duration atMost) throws InterruptedException;
 
     /**
      * Closes this hold, and waits until the store has acknowledged the release. After that, another process can get the
@@ -123,10 +119,7 @@ public interface Hold extends AutoCloseable {
      *     nevertheless, and the client keeps retrying the release
      * @throws InterruptedException if interrupted while waiting; the hold is closed nevertheless
      */
-    default void closeAndWait(Duration wait) throws InterruptedException {
-        close();
-        throw new UnsupportedOperationException(getClass().getName() + " cannot wait for its release");
-    }
+    void closeAndWait(Duration wait) throws InterruptedException;
 
     /**
      * Closes this hold. The lock is released when all its holds are closed. This method does not wait for the store's

@@ -124,24 +124,16 @@ public interface Mutex {
      * @throws UnsupportedOperationException if this is one side of a {@link ReadWriteMutex}, and {@code atLeast} is not
      *     zero
      */
-    default Mutex withLease(Duration atLeast, Duration atMost) {
-        throw new UnsupportedOperationException(getClass().getName() + " has no leases");
-    }
+    Mutex withLease(Duration atLeast, Duration atMost);
 
     /**
      * Returns this mutex as a lock that belongs to a thread, which may lock it again. The thread can also get its hold,
      * with the fencing token.
-     *
-     * @throws UnsupportedOperationException if an application's own mutex has no {@link FencedLock} as its
-     *     {@link #asLock()}
      */
-    default FencedLock asReentrantLock() {
-        if (asLock() instanceof FencedLock lock) {
-            return lock;
-        }
-        throw new UnsupportedOperationException(getClass().getName() + " has no reentrant lock with a token");
-    }
+    FencedLock asReentrantLock();
 
     /** Returns the same lock as {@link #asReentrantLock()}, as a plain {@link Lock} of the JDK. */
-    Lock asLock();
+    default Lock asLock() {
+        return asReentrantLock();
+    }
 }

@@ -40,11 +40,8 @@ public interface Outbox extends MessageWriter, AutoCloseable {
      *     {@code coordkit-} are reserved. A value is any text
      * @throws IllegalArgumentException if the headers are outside these limits
      * @throws io.coordkit.ConfigurationException if the tables have no column for headers. The text names the script
-     * @throws UnsupportedOperationException if this outbox is not Coordkit's, and does not implement headers
      */
-    default MessageWriter withHeaders(Map<String, String> headers) {
-        throw new UnsupportedOperationException(getClass().getName() + " does not implement withHeaders");
-    }
+    MessageWriter withHeaders(Map<String, String> headers);
 
     /**
      * Runs the work in a new transaction on the database of this outbox, and commits it. The delivery of its messages

@@ -82,9 +82,7 @@ public interface SagaAdmin extends AutoCloseable {
      * @throws IllegalStateException if the saga has finished, or has no call to stop because it sleeps or waits for a
      *     signal
      */
-    default boolean stop(String id, String revision, String who, String why) {
-        throw new UnsupportedOperationException("These sagas cannot be stopped");
-    }
+    boolean stop(String id, String revision, String who, String why);
 
     /**
      * Tells Coordkit whether the {@link SagaDetails#stoppedCall} took effect, so that the saga can continue. For
@@ -102,9 +100,7 @@ public interface SagaAdmin extends AutoCloseable {
      *     definition. Use the method with a {@code result} then
      * @throws IllegalStateException if the saga does not need attention, or {@link SagaDetails.Call#canSettle} is false
      */
-    default boolean settle(String id, String revision, boolean tookEffect, String who, String why) {
-        throw new UnsupportedOperationException("These sagas cannot be settled");
-    }
+    boolean settle(String id, String revision, boolean tookEffect, String who, String why);
 
     /**
      * Tells Coordkit that the stopped action took effect, and supplies its result. For example, a charge got no answer,
@@ -119,9 +115,7 @@ public interface SagaAdmin extends AutoCloseable {
      * @throws IllegalArgumentException if the result is too large or rejected, or the call is a compensation
      * @throws IllegalStateException if the saga does not need attention, or {@link SagaDetails.Call#canSettle} is false
      */
-    default boolean settle(String id, String revision, byte[] result, String who, String why) {
-        throw new UnsupportedOperationException("These sagas cannot be settled");
-    }
+    boolean settle(String id, String revision, byte[] result, String who, String why);
 
     /**
      * Sends the signal that the saga {@link SagaDetails#waitsFor}, for example after a webhook was lost. If the signal
@@ -138,9 +132,7 @@ public interface SagaAdmin extends AutoCloseable {
      * @throws IllegalArgumentException if the value is rejected, or larger than {@link SagaSignal#MAX_BYTES}
      * @throws IllegalStateException unless the saga waits for a signal
      */
-    default boolean signal(String id, String revision, byte[] value, String who, String why) {
-        throw new UnsupportedOperationException("These sagas have no signals");
-    }
+    boolean signal(String id, String revision, byte[] value, String who, String why);
 
     /**
      * Aborts the saga, so that its steps are compensated.

@@ -76,9 +76,7 @@ public interface SagaRun {
      * @throws SQLException if a statement fails, or if another transaction keeps the saga's row locked for 5 s. Roll the
      *     transaction back then. Above {@code READ COMMITTED}, the saga's progress can cause a serialization failure
      */
-    default boolean cancel(Connection transaction, String reason) throws SQLException {
-        throw new UnsupportedOperationException("These sagas cannot be cancelled in a transaction");
-    }
+    boolean cancel(Connection transaction, String reason) throws SQLException;
 
     /**
      * Cancels the saga in the framework's current transaction, such as that of Spring's {@code @Transactional}. Otherwise
@@ -88,9 +86,7 @@ public interface SagaRun {
      * @throws io.coordkit.txn.TxnException if a statement fails, or the saga's row stays locked. Roll the transaction back
      *     then
      */
-    default boolean cancelInTransaction(String reason) {
-        throw new UnsupportedOperationException("These sagas cannot be cancelled in a transaction");
-    }
+    boolean cancelInTransaction(String reason);
 
     /**
      * For tests: ends a sleep, or lets a signal's timeout happen now. If the saga has not reached that step yet, this
@@ -101,7 +97,5 @@ public interface SagaRun {
      * @throws IllegalStateException if the saga does not wait at that step within 30 s, for example because the signal
      *     has already come
      */
-    default void endWait(String step) throws InterruptedException {
-        throw new UnsupportedOperationException("These sagas cannot wait");
-    }
+    void endWait(String step) throws InterruptedException;
 }

@@ -73,9 +73,7 @@ public interface Sagas extends AutoCloseable {
      *     whether both mean the same event. This is so if an operator has typed the stored value, or if that value has
      *     another format in which no identity can be read. A person must then compare the two values
      */
-    default <V> SignalOutcome signal(String id, SagaSignal<V> signal, V value) {
-        throw new UnsupportedOperationException("These sagas have no signals");
-    }
+    <V> SignalOutcome signal(String id, SagaSignal<V> signal, V value);
 
     /**
      * Sends a signal in the caller's transaction. The returned outcome is valid only if that transaction commits.
@@ -89,10 +87,8 @@ public interface Sagas extends AutoCloseable {
      * @throws SQLException if a statement fails. Roll the transaction back then. Above {@code READ COMMITTED}, another
      *     sender or the saga itself can cause a serialization failure
      */
-    default <V> SignalOutcome signal(Connection transaction, String id, SagaSignal<V> signal, V value)
-            throws SQLException {
-        throw new UnsupportedOperationException("These sagas have no signals");
-    }
+    <V> SignalOutcome signal(Connection transaction, String id, SagaSignal<V> signal, V value)
+            throws SQLException;
 
     /**
      * Sends a signal in the framework's current transaction, such as that of Spring's {@code @Transactional}. Otherwise
@@ -101,9 +97,7 @@ public interface Sagas extends AutoCloseable {
      * @throws IllegalStateException if this thread has no such transaction on the database of the sagas
      * @throws io.coordkit.txn.TxnException if a statement fails. Roll the transaction back then
      */
-    default <V> SignalOutcome signalInTransaction(String id, SagaSignal<V> signal, V value) {
-        throw new UnsupportedOperationException("These sagas have no signals");
-    }
+    <V> SignalOutcome signalInTransaction(String id, SagaSignal<V> signal, V value);
 
     /** Returns the saga with this ID; empty if none is stored. Its definition need not be registered. */
     Optional<SagaRun> find(String id);

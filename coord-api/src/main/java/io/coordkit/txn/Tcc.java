@@ -94,18 +94,12 @@ public interface Tcc extends TxnService {
          * after a first run too. It runs when all branches have committed. This method waits for that until the
          * transaction's timeout, but for at least 1 s. If the wait ends or {@code stored} throws an exception, the outcome
          * is {@link Outcome.Unknown}. A call that joins an outer transaction ignores {@code stored}.
-         *
-         * @throws UnsupportedOperationException if this is an implementation of your own that does not override it
          */
-        default <T> Outcome<T> runOrLoad(TccBody<T> body, Callable<T> stored) throws InterruptedException {
-            throw new UnsupportedOperationException(getClass().getName() + " cannot load a stored result");
-        }
+        <T> Outcome<T> runOrLoad(TccBody<T> body, Callable<T> stored) throws InterruptedException;
 
         /** Combines {@link #run(TccBody, LocalWork)} and {@link #runOrLoad(TccBody, Callable)}. */
-        default <T> Outcome<T> runOrLoad(TccBody<T> body, LocalWork<T> work, Callable<T> stored)
-                throws InterruptedException {
-            throw new UnsupportedOperationException(getClass().getName() + " cannot load a stored result");
-        }
+        <T> Outcome<T> runOrLoad(TccBody<T> body, LocalWork<T> work, Callable<T> stored)
+                throws InterruptedException;
     }
 
     /**

@@ -35,7 +35,5 @@ public interface TccTransaction {
      *     {@code run} then returns the outcome
      * @throws IllegalArgumentException if no participant of that name is registered, or the request is too large
      */
-    default <Q, R> R call(ParticipantType<Q, R> participant, Q request) {
-        throw new UnsupportedOperationException(getClass().getName() + " cannot run a try inside the body");
-    }
+    <Q, R> R call(ParticipantType<Q, R> participant, Q request);
 }

@@ -81,12 +81,8 @@ public interface TwoPhase extends TxnService {
          * parallel prepares can deadlock until the timeout. To prevent that, use this option in all such transactions,
          * and enlist the participants in the same order. The first phase then takes the sum of the participants' times.
          * A call that joins an outer transaction ignores this option, so set it on the outermost call.
-         *
-         * @throws UnsupportedOperationException if this is an implementation of your own that does not override it
          */
-        default TwoPhaseCall prepareInOrder() {
-            throw new UnsupportedOperationException(getClass().getName() + " cannot prepare participants in order");
-        }
+        TwoPhaseCall prepareInOrder();
 
         /**
          * Runs {@code body}, which writes to databases and enlists remote participants. Then all branches prepare (in
@@ -149,18 +145,12 @@ public interface TwoPhase extends TxnService {
          * after a first run too. It runs when all branches have committed. This method waits for that until the
          * transaction's timeout, but for at least 1 s. If the wait ends or {@code stored} throws an exception, the outcome
          * is {@link Outcome.Unknown}. A call that joins an outer transaction ignores {@code stored}.
-         *
-         * @throws UnsupportedOperationException if this is an implementation of your own that does not override it
          */
-        default <T> Outcome<T> runOrLoad(TwoPhaseBody<T> body, Callable<T> stored) throws InterruptedException {
-            throw new UnsupportedOperationException(getClass().getName() + " cannot load a stored result");
-        }
+        <T> Outcome<T> runOrLoad(TwoPhaseBody<T> body, Callable<T> stored) throws InterruptedException;
 
         /** Combines {@link #run(TwoPhaseBody, LocalWork)} and {@link #runOrLoad(TwoPhaseBody, Callable)}. */
-        default <T> Outcome<T> runOrLoad(TwoPhaseBody<T> body, LocalWork<T> work, Callable<T> stored)
-                throws InterruptedException {
-            throw new UnsupportedOperationException(getClass().getName() + " cannot load a stored result");
-        }
+        <T> Outcome<T> runOrLoad(TwoPhaseBody<T> body, LocalWork<T> work, Callable<T> stored)
+                throws InterruptedException;
     }
 
     /** The body of a transaction. If the body throws an exception, everything is rolled back. */

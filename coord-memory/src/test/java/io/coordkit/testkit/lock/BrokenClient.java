@@ -1,5 +1,6 @@
 package io.coordkit.testkit.lock;
 
+import io.coordkit.lock.FencedLock;
 import io.coordkit.lock.CountingSemaphore;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockAdmin;
@@ -19,7 +20,6 @@ import java.util.Optional;
 import java.util.TreeSet;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.locks.Lock;
 import java.util.function.UnaryOperator;
 
 /** Wraps a correct client, and breaks the rules that no backend could break. */
@@ -231,7 +231,7 @@ final class BrokenClient implements LockClient {
         }
 
         @Override
-        public Lock asLock() {
+        public FencedLock asReentrantLock() {
             return new BrokenLock(mutex, fault);
         }
     }

@@ -1,5 +1,6 @@
 package io.coordkit.testkit.txn;
 
+import java.util.concurrent.Callable;
 import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
@@ -207,6 +208,16 @@ record ToyCalls(TxnLog log, Map<String, BranchEndpoint> participants, Fault faul
         public <T> Outcome<T> run(TccBody<T> body, LocalWork<T> work) {
             throw new UnsupportedOperationException();
         }
+
+@Override
+public <T> Outcome<T> runOrLoad(TccBody<T> body, Callable<T> stored) {
+throw new UnsupportedOperationException();
+}
+
+@Override
+public <T> Outcome<T> runOrLoad(TccBody<T> body, LocalWork<T> work, Callable<T> stored) {
+throw new UnsupportedOperationException();
+}
     }
 
     @Override

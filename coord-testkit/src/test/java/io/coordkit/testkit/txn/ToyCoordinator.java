@@ -1,5 +1,6 @@
 package io.coordkit.testkit.txn;
 
+import java.util.concurrent.Callable;
 import io.coordkit.txn.ParticipantType;
 import static io.coordkit.testkit.txn.CoordinatorFault.*;
 
@@ -210,6 +211,16 @@ final class ToyCoordinator implements Tcc {
                 }
                 return run(body);
             }
+
+@Override
+public <T> Outcome<T> runOrLoad(TccBody<T> body, Callable<T> stored) {
+throw new UnsupportedOperationException();
+}
+
+@Override
+public <T> Outcome<T> runOrLoad(TccBody<T> body, LocalWork<T> work, Callable<T> stored) {
+throw new UnsupportedOperationException();
+}
         };
     }
 
@@ -652,6 +663,11 @@ final class ToyCoordinator implements Tcc {
             String id = Integer.toString(list.size() + 1);
             list.add(new TxnBranch(id, participant.name(), Payload.of(participant.request().write(request))));
             return id;
+        }
+
+        @Override
+        public <Q, R> R call(ParticipantType<Q, R> participant, Q request) {
+            throw new UnsupportedOperationException();
         }
     }
 }

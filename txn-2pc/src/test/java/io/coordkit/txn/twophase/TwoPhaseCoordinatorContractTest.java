@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase;
 
+import java.util.concurrent.Callable;
 import io.coordkit.txn.ParticipantType;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -141,6 +142,16 @@ class TwoPhaseCoordinatorContractTest extends CoordinatorContract {
         public <T> Outcome<T> run(Tcc.TccBody<T> body, LocalWork<T> work) {
             throw new IllegalStateException("two-phase commit writes by the connections of its body");
         }
+
+@Override
+public <T> Outcome<T> runOrLoad(Tcc.TccBody<T> body, Callable<T> stored) {
+throw new UnsupportedOperationException();
+}
+
+@Override
+public <T> Outcome<T> runOrLoad(Tcc.TccBody<T> body, LocalWork<T> work, Callable<T> stored) {
+throw new UnsupportedOperationException();
+}
     }
 
     private record Transaction(TwoPhaseTransaction tx) implements TccTransaction {

@@ -1,5 +1,6 @@
 package io.coordkit.lock.internal.engine;
 
+import io.coordkit.lock.FencedLock;
 import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.Hold;
@@ -16,7 +17,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.concurrent.locks.Lock;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -198,7 +198,7 @@ final class ClientMutex implements Mutex, AsyncAttempt {
     }
 
     @Override
-    public Lock asLock() {
+    public FencedLock asReentrantLock() {
         return new JdkLock(this, id, client.threadLocks);
     }
 

@@ -75,6 +75,25 @@ final class HoldGroup implements Hold, AwaitedRelease {
     }
 
     @Override
+    public void extend(Duration atMost) {
+        throw hasNoLease();
+    }
+
+    @Override
+    public void extend(Duration atLeast, Duration atMost) {
+        throw hasNoLease();
+    }
+
+    private UnsupportedOperationException hasNoLease() {
+        return new UnsupportedOperationException("The locks " + all.names() + " have no common lease");
+    }
+
+    @Override
+    public void closeAndWait(Duration wait) throws InterruptedException {
+        all.closeAndWait(wait);
+    }
+
+    @Override
     public void releaseWithin(Duration wait) {
         AwaitedRelease.releaseAll(parts, wait);
     }
