@@ -6,7 +6,6 @@ import io.coordkit.config.Settings;
 import io.coordkit.config.internal.LockSetting;
 import io.coordkit.config.internal.Setting;
 import io.coordkit.config.internal.StoreUri;
-import io.coordkit.internal.ModuleVersions;
 import io.coordkit.internal.classpath.VersionConflict;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
@@ -67,7 +66,6 @@ public final class Locks {
     }
 
     private static LockClient connect(String uri, Settings settings, CoordObserver observer) {
-        ModuleVersions.requireOneVersion();
         Optional<Object> client = settings.client(uri);
         Supplier<LockBackend> store = client.isPresent()
                 ? () -> StoreUri.using(
@@ -148,7 +146,6 @@ public final class Locks {
      */
     public static LockClient on(LockBackend backend, LockOptions options, LockRuntime runtime) {
         try {
-            ModuleVersions.requireOneVersion();
             requireFair(backend, options, "fair");
         } catch (ConfigurationException e) {
             runtime.close();

@@ -52,10 +52,6 @@ public record PartOpener(PartSettings settings) {
         }
     }
 
-    public PartOpener {
-        ModuleVersions.requireOneVersion();
-    }
-
     /** Checks the settings as a start would, but writes nothing. */
     public static void check(ServiceDescription service) {
         PartOpener opener = new PartOpener(new PartSettings(service).forPurpose(PartContext.Purpose.CHECK));

@@ -1,6 +1,5 @@
 package io.coordkit.internal.assembly;
 
-import io.coordkit.internal.ModuleVersions;
 import io.coordkit.internal.SharedSecrets;
 import io.coordkit.internal.Stores;
 import io.coordkit.internal.framework.ApplicationFramework;
@@ -29,8 +28,6 @@ import org.jspecify.annotations.Nullable;
 /**
  * All that is known about a service before its components open. {@link ServiceBuilder} creates it. What changes later is in
  * {@link KitRuntime}. Immutable, but it refers to objects that are not.
- *
- * <p>Released jars of the transaction modules and of Kafka's module use the public fields and {@link #hookOn}.
  */
 public final class ServiceDescription {
     public static final String PREFIX = "coordkit.";
@@ -135,8 +132,6 @@ public final class ServiceDescription {
 
     /** Describes a service by its settings alone. */
     public static ServiceDescription of(Map<String, ?> settings) {
-        ModuleVersions
-                .requireOneVersion(); // this is the first call of a released starter, whose later ones do not link
         return new ServiceBuilder(null).addSettings(settings, Map.of()).build();
     }
 

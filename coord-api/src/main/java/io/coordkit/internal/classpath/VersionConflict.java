@@ -100,7 +100,7 @@ public final class VersionConflict {
         }
     }
 
-    public static String fileName(URL location) {
+    private static String fileName(URL location) {
         String path = location.getPath().replaceAll("!?/$", "");
         return path.substring(path.lastIndexOf('/') + 1);
     }

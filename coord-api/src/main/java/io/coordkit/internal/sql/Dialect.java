@@ -380,9 +380,6 @@ public interface Dialect {
     /** The definition of a table whose only column numbers its rows from {@code first}, as it follows the table's name. */
     String numberedRows(String column, long first);
 
-    /** Released jars of {@code id-store-sql} call this method. */
-    String numberedRows(String column);
-
     /** Adds a row to such a table, and returns its number. Empty if the insert shows that the table has a greater one. */
     Optional<Long> insertNumbered(Statements sql, QualifiedTable table, String column) throws SQLException;
 

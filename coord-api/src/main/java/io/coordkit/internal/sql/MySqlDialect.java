@@ -703,11 +703,6 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
-    public String numberedRows(String column) {
-        return numberedRows(column, 1);
-    }
-
-    @Override
     public String numberedRows(String column, long first) {
         return "(" + column + " BIGINT NOT NULL AUTO_INCREMENT PRIMARY KEY) ENGINE = InnoDB AUTO_INCREMENT = " + first;
     }

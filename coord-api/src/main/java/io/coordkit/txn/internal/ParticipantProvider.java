@@ -2,7 +2,6 @@ package io.coordkit.txn.internal;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
-import io.coordkit.internal.ModuleVersions;
 import io.coordkit.internal.classpath.ServiceFiles;
 import io.coordkit.saga.spi.SagaProvider;
 import io.coordkit.txn.ParticipantSteps;
@@ -39,7 +38,6 @@ public interface ParticipantProvider {
      * @throws ConfigurationException if there is none
      */
     static ParticipantProvider of(String participant, ParticipantSteps<?, ?> steps) {
-        ModuleVersions.requireOneVersion(); // before a provider can fail to link
         for (Class<?> service : List.of(TccProvider.class, SagaProvider.class)) {
             for (Object found : ServiceLoader.load(service)) {
                 if (found instanceof ParticipantProvider provider && provider.takes(steps)) {

@@ -62,11 +62,6 @@ public interface TransportProvider extends BranchEndpointProvider {
         /** How long a stop waits for the answers that are still to be sent. */
         public static final Duration LAST_ANSWERS = Duration.ofSeconds(1);
 
-        /** For the transports of released jars. */
-        public Server(int port, Runnable stop) {
-            this(port, keepsListening -> {}, stop);
-        }
-
         @Override
         public void close() {
             stop.run();

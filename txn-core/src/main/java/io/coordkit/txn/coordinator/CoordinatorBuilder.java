@@ -3,7 +3,6 @@ package io.coordkit.txn.coordinator;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.TccSetting;
-import io.coordkit.internal.ModuleVersions;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.time.SystemScheduler;
 import io.coordkit.txn.coordinator.internal.BranchCaller;
@@ -300,7 +299,6 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
      * @throws io.coordkit.txn.TxnException if the log cannot be read
      */
     protected final CoordinatorEngine startEngine(Function<String, Map<String, ? extends BranchEndpoint>> more) {
-        ModuleVersions.requireOneVersion();
         if (log == null) {
             throw new ConfigurationException("A coordinator needs a log: call log(...)");
         }

@@ -10,8 +10,7 @@ final class GeneratedCode {
     private GeneratedCode() {}
 
     /**
-     * Loads the classes. It uses only those of release 1, because an application may have generated them
-     * itself, from the proto file of that release.
+     * Loads one message and one service. That is enough, because all classes come from the same generators.
      *
      * @throws io.coordkit.ConfigurationException if a library is too old for them
      */

@@ -1,7 +1,6 @@
 package io.coordkit.jdbc.internal;
 
 import io.coordkit.CoordException;
-import io.coordkit.internal.ModuleVersions;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.framework.ApplicationFramework;
@@ -65,7 +64,6 @@ public final class SqlClient {
 
     /** For a component that may belong to a described service. */
     public SqlClient(DataSource source, String database, PartContext context) {
-        ModuleVersions.requireOneVersion();
         this.source = source;
         this.connections = new ConnectionBorrower(JoiningSource.poolOf(source), context);
         this.database = database;

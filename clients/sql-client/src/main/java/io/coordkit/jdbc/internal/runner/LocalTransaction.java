@@ -199,11 +199,6 @@ public final class LocalTransaction {
         return result;
     }
 
-    /** Released jars of {@code txn-outbox} call {@link #requireNotRolledBack} by this name. */
-    public void requireWhole() throws SQLException {
-        requireNotRolledBack();
-    }
-
     /** Fails if the code has caught a failure that has spoilt the transaction. Usually takes no round trip. */
     public void requireNotRolledBack() throws SQLException {
         if (refusal != null) {

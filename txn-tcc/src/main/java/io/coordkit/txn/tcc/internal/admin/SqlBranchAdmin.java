@@ -25,7 +25,6 @@ import io.coordkit.txn.tcc.internal.table.BranchKey;
 import io.coordkit.txn.tcc.internal.table.BranchNotes.Stop;
 import io.coordkit.txn.tcc.internal.table.ExternalCallTable;
 import io.coordkit.txn.tcc.internal.table.KeySalt;
-import io.coordkit.txn.tcc.internal.table.LoggerNames;
 import io.coordkit.txn.tcc.internal.table.NotesTable;
 import io.coordkit.txn.tcc.internal.table.RowTransactions;
 import io.coordkit.txn.tcc.internal.table.StoredBranch;
@@ -43,7 +42,7 @@ import org.slf4j.LoggerFactory;
 
 /** Carries out the actions of operators, each in one transaction on the locked row. Thread-safe. */
 public final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source, StoredValues, OpenBranch.Stoppable {
-    private static final Logger log = LoggerFactory.getLogger(LoggerNames.PARTICIPANT);
+    private static final Logger log = LoggerFactory.getLogger(SqlBranchAdmin.class);
     private static final int PAGE = 1_000;
     private static final int MAX_NAME = 100;
 

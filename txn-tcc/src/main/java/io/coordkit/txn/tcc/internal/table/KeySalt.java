@@ -18,7 +18,7 @@ import org.slf4j.LoggerFactory;
  * table of releases 1 to 4 gets none, because their processes would retry a try under another key. Thread-safe.
  */
 public final class KeySalt {
-    private static final Logger log = LoggerFactory.getLogger(LoggerNames.KEY_SALT);
+    private static final Logger log = LoggerFactory.getLogger(KeySalt.class);
     private static final String TABLE = "coordkit_tcc_salt";
 
     /** Null if the keys have no salt. */

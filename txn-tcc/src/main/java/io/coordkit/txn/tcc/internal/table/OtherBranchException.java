@@ -11,7 +11,7 @@ import org.slf4j.LoggerFactory;
 /** A call has met the row of another branch with the same gid and number. Its local transaction must roll back. */
 public final class OtherBranchException extends RuntimeException {
     private static final long serialVersionUID = 1L;
-    private static final Logger log = LoggerFactory.getLogger(LoggerNames.PARTICIPANT);
+    private static final Logger log = LoggerFactory.getLogger(OtherBranchException.class);
 
     private final transient BranchReply.Refused refusal;
     private final boolean isForeign;

@@ -25,7 +25,7 @@ import org.slf4j.LoggerFactory;
  * @param results empty if the try returns no result
  */
 public record StepCodecs<Q, R>(Codec<Q> requests, Optional<Codec<R>> results) {
-    private static final Logger log = LoggerFactory.getLogger(LoggerNames.PARTICIPANT);
+    private static final Logger log = LoggerFactory.getLogger(StepCodecs.class);
 
     public static <Q, R> StepCodecs<Q, R> of(ParticipantType<Q, R> type) {
         return new StepCodecs<>(type.request(), type.result());

@@ -13,7 +13,7 @@ import org.slf4j.LoggerFactory;
 
 /** Names and reads the columns that the guard table and the table of external calls may lack. */
 public record TccGuardColumns(Dialect dialect, TableState found, KeySalt salt) {
-    private static final Logger log = LoggerFactory.getLogger(LoggerNames.PARTICIPANT);
+    private static final Logger log = LoggerFactory.getLogger(TccGuardColumns.class);
 
     public TccGuardColumns(Dialect dialect, TableState found) {
         this(dialect, found, KeySalt.none());

@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
 
 /** The SQL statements on the guard table. All of them run inside the participant's local transaction. */
 public final class TccGuardTable {
-    private static final Logger log = LoggerFactory.getLogger(LoggerNames.PARTICIPANT);
+    private static final Logger log = LoggerFactory.getLogger(TccGuardTable.class);
 
     public static final String NAME = "coordkit_tcc_guard";
 
