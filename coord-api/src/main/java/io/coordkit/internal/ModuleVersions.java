@@ -19,7 +19,8 @@ public final class ModuleVersions {
 
     /** Returns what a build needs to add a module, such as {@code io.coordkit:txn-tcc:1.0.0}. */
     public static String coordinates(String module) {
-        return "io.coordkit:" + module + own("Implementation-Version").map(version -> ":" + version).orElse("");
+        return "io.coordkit:" + module
+                + own("Implementation-Version").map(version -> ":" + version).orElse("");
     }
 
     /** Returns the end of a message about a missing module. */

@@ -87,8 +87,7 @@ public interface Sagas extends AutoCloseable {
      * @throws SQLException if a statement fails. Roll the transaction back then. Above {@code READ COMMITTED}, another
      *     sender or the saga itself can cause a serialization failure
      */
-    <V> SignalOutcome signal(Connection transaction, String id, SagaSignal<V> signal, V value)
-            throws SQLException;
+    <V> SignalOutcome signal(Connection transaction, String id, SagaSignal<V> signal, V value) throws SQLException;
 
     /**
      * Sends a signal in the framework's current transaction, such as that of Spring's {@code @Transactional}. Otherwise

@@ -98,8 +98,7 @@ public interface Tcc extends TxnService {
         <T> Outcome<T> runOrLoad(TccBody<T> body, Callable<T> stored) throws InterruptedException;
 
         /** Combines {@link #run(TccBody, LocalWork)} and {@link #runOrLoad(TccBody, Callable)}. */
-        <T> Outcome<T> runOrLoad(TccBody<T> body, LocalWork<T> work, Callable<T> stored)
-                throws InterruptedException;
+        <T> Outcome<T> runOrLoad(TccBody<T> body, LocalWork<T> work, Callable<T> stored) throws InterruptedException;
     }
 
     /**

@@ -24,7 +24,8 @@ class ModuleVersionsTest {
 
     @Test
     void version_isUnknownInAMergedJar_andInAFolder(@TempDir Path folder) throws IOException {
-        assertThat(ModuleVersions.read(inJar(folder, "com.example.shop"), VERSION)).isEmpty();
+        assertThat(ModuleVersions.read(inJar(folder, "com.example.shop"), VERSION))
+                .isEmpty();
         assertThat(ModuleVersions.read(folder.toUri().toURL(), VERSION)).isEmpty();
     }
 

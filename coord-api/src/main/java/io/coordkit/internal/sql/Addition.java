@@ -5,8 +5,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * A statement of a script, which adds a table, a nullable column or an index. Processes of earlier releases keep working
- * after such a change, so scripts may do nothing else.
+ * A statement of a script, which adds a table, a nullable column or an index. Processes of the previous release keep
+ * working after such a change, so scripts may do nothing else.
  *
  * @param script the path of the script on the class path
  * @param name the name of the table, column or index

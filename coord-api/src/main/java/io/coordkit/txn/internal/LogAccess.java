@@ -19,8 +19,8 @@ import java.util.Set;
 public interface LogAccess extends AutoCloseable {
     /**
      * The coordinator that gets retried transactions. No start has the number 0, so it never has a lease, and running
-     * coordinators of every release claim its transactions. If only the mark were removed, a transaction would stay
-     * with the living coordinator that has given it up.
+     * coordinators claim its transactions. If only the mark were removed, a transaction would stay with the
+     * living coordinator that has given it up.
      */
     String NOBODY = TxnEntry.OPERATOR + "/0";
 

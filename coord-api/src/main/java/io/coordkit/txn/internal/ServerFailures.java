@@ -25,7 +25,7 @@ public final class ServerFailures {
 
     private static final String LOGGED = "; its service has logged the cause";
 
-    /** Finds the text of {@link #forCaller} in a message. Released servers send it too, so it must not change. */
+    /** Finds the text of {@link #forCaller} in a message. Servers of release 8 send it too, so it must not change. */
     private static final Pattern REPORTED =
             Pattern.compile(" failed with ([\\w$]{1,100}(?:, SQL state " + SQL_STATE + ")?)" + LOGGED);
 

@@ -14,8 +14,8 @@ import java.util.stream.Stream;
  * Writes and reads the note that a coordinator stores when it gives up a transaction. An example is {@code branch 1
  * (stock): 9 attempts, last error: disk full; branch 2 (bank): 1 attempts, last HEURISTIC: lost}.
  *
- * <p>Released tools read this form too. They take capitals after "last" for the code of a refusal. So a failure gets a
- * label, or PostgreSQL's "ERROR" would be such a code. Earlier releases label each failure with "no answer".
+ * <p>Notes are stored, and the tools of release 8 take capitals after "last" for the code of a refusal. So a failure
+ * gets a label, or PostgreSQL's "ERROR" would be such a code. Older notes label each failure with "no answer".
  */
 public final class StuckNote {
     /** The beginning of each such note. */
@@ -41,7 +41,7 @@ public final class StuckNote {
     private static final Pattern PART =
             Pattern.compile("(?s)(?:branch )?(\\S+) \\((\\S+)\\): (\\d{1,9}) attempts, last ?(.*)");
 
-    /** The label of a failure, and what earlier releases put around its cause: the call, and Jdbi's statement. */
+    /** The label of a failure, and what older notes have around its cause: the call, and Jdbi's statement. */
     private static final Pattern AROUND_CAUSE = Pattern.compile(
             "(?s)^" + FAILURE + "|^no answer: (.*? failed at attempt \\d+: ([\\w.$]+Exception: )*)?| \\[statement:.*");
 

@@ -19,8 +19,8 @@ import java.util.regex.Pattern;
  */
 public record Inquiry(String gid, String branch, TxnOrigin origin) {
     /**
-     * Separates the branch ID, the participant and the hash, which share the field {@code branch}. A released record
-     * cannot get new components, and endpoints that wrap another one would not forward a new method.
+     * Separates the branch ID, the participant and the hash, which share the field {@code branch}. Transports send
+     * that field as it is, and processes of release 8 split it in the same way.
      */
     private static final String SEPARATOR = "\u001f";
 

@@ -1,7 +1,7 @@
 package io.coordkit.testkit.lock;
 
-import io.coordkit.lock.FencedLock;
 import io.coordkit.lock.CountingSemaphore;
+import io.coordkit.lock.FencedLock;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockAdmin;
 import io.coordkit.lock.LockClient;

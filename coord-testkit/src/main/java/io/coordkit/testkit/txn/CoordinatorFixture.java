@@ -1,7 +1,6 @@
 package io.coordkit.testkit.txn;
 
 import static io.coordkit.testkit.internal.RawType.raw;
-import io.coordkit.txn.ParticipantType;
 import static io.coordkit.txn.spi.Operation.CANCEL;
 import static io.coordkit.txn.spi.Operation.CONFIRM;
 import static io.coordkit.txn.spi.Operation.TRY;
@@ -11,6 +10,7 @@ import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TooLate;
 import io.coordkit.txn.LogUnavailableException;
 import io.coordkit.txn.Outcome;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TxnState;

@@ -1,6 +1,5 @@
 package io.coordkit.testkit.txn;
 
-import java.util.concurrent.Callable;
 import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
@@ -32,6 +31,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /** A coordinator that does only what {@link CallContract} needs, on the caller's thread, and has one fault. */
@@ -79,7 +79,10 @@ record ToyCalls(TxnLog log, Map<String, BranchEndpoint> participants, Fault faul
         @Override
         public <Q> String enlist(ParticipantType<Q, ?> participant, Q request) {
             branches++;
-            enlisted.add(new TxnBranch(Integer.toString(branches), participant.name(), Payload.of(participant.request().write(request))));
+            enlisted.add(new TxnBranch(
+                    Integer.toString(branches),
+                    participant.name(),
+                    Payload.of(participant.request().write(request))));
             return Integer.toString(branches);
         }
 
@@ -209,15 +212,15 @@ record ToyCalls(TxnLog log, Map<String, BranchEndpoint> participants, Fault faul
             throw new UnsupportedOperationException();
         }
 
-@Override
-public <T> Outcome<T> runOrLoad(TccBody<T> body, Callable<T> stored) {
-throw new UnsupportedOperationException();
-}
+        @Override
+        public <T> Outcome<T> runOrLoad(TccBody<T> body, Callable<T> stored) {
+            throw new UnsupportedOperationException();
+        }
 
-@Override
-public <T> Outcome<T> runOrLoad(TccBody<T> body, LocalWork<T> work, Callable<T> stored) {
-throw new UnsupportedOperationException();
-}
+        @Override
+        public <T> Outcome<T> runOrLoad(TccBody<T> body, LocalWork<T> work, Callable<T> stored) {
+            throw new UnsupportedOperationException();
+        }
     }
 
     @Override

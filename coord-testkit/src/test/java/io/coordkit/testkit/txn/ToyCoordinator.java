@@ -1,12 +1,11 @@
 package io.coordkit.testkit.txn;
 
-import java.util.concurrent.Callable;
-import io.coordkit.txn.ParticipantType;
 import static io.coordkit.testkit.txn.CoordinatorFault.*;
 
 import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.LogUnavailableException;
 import io.coordkit.txn.Outcome;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TccTransaction;
@@ -38,6 +37,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
@@ -212,15 +212,15 @@ final class ToyCoordinator implements Tcc {
                 return run(body);
             }
 
-@Override
-public <T> Outcome<T> runOrLoad(TccBody<T> body, Callable<T> stored) {
-throw new UnsupportedOperationException();
-}
+            @Override
+            public <T> Outcome<T> runOrLoad(TccBody<T> body, Callable<T> stored) {
+                throw new UnsupportedOperationException();
+            }
 
-@Override
-public <T> Outcome<T> runOrLoad(TccBody<T> body, LocalWork<T> work, Callable<T> stored) {
-throw new UnsupportedOperationException();
-}
+            @Override
+            public <T> Outcome<T> runOrLoad(TccBody<T> body, LocalWork<T> work, Callable<T> stored) {
+                throw new UnsupportedOperationException();
+            }
         };
     }
 
@@ -661,7 +661,8 @@ throw new UnsupportedOperationException();
                 throw new IllegalArgumentException("no participant " + participant.name());
             }
             String id = Integer.toString(list.size() + 1);
-            list.add(new TxnBranch(id, participant.name(), Payload.of(participant.request().write(request))));
+            list.add(new TxnBranch(
+                    id, participant.name(), Payload.of(participant.request().write(request))));
             return id;
         }
 

@@ -1,15 +1,14 @@
 package io.coordkit.sql;
 
-import io.coordkit.internal.sql.QualifiedTable;
-import java.util.Optional;
-import io.coordkit.internal.sql.TableCatalog;
-import io.coordkit.internal.sql.Statements;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.id.sql.SqlWorkerLeases;
+import io.coordkit.internal.sql.QualifiedTable;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.testkit.Crowd;
 import io.coordkit.testkit.server.MariaDbServer;
 import io.coordkit.testkit.server.Servers;
@@ -18,6 +17,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -212,8 +212,8 @@ class ExistingTableTest {
             run(
                     connection,
                     "CREATE TABLE t (a INT, b INT UNSIGNED, c BIGINT UNSIGNED, d DECIMAL(5), e SMALLINT, f DOUBLE)");
-Statements sql = Statements.on(connection);
-QualifiedTable table = TableCatalog.of(sql, Optional.empty()).find(sql, "t");
+            Statements sql = Statements.on(connection);
+            QualifiedTable table = TableCatalog.of(sql, Optional.empty()).find(sql, "t");
 
             assertThat(TableCatalog.largest(sql, table, "a")).isEqualTo(Integer.MAX_VALUE);
             assertThat(TableCatalog.largest(sql, table, "b")).isEqualTo(4_294_967_295L);

@@ -1,14 +1,13 @@
 package io.coordkit.sql;
 
-import java.util.Optional;
-import io.coordkit.internal.sql.TableCatalog;
-import io.coordkit.internal.sql.Statements;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatCode;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.id.sql.SqlWorkerLeases;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.testkit.Crowd;
 import io.coordkit.testkit.server.PostgreSqlServer;
 import io.coordkit.testkit.server.Servers;
@@ -17,6 +16,7 @@ import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.Collections;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Tag;

@@ -519,7 +519,8 @@ class RunnerSurroundingsTest {
                                     .tcc()
                                     .begin(local.id())
                                     .timeout(Shop.MAX_WAIT)
-                                    .run(tx -> tx.enlist(raw("stock"), Codec.text().write(local.id())))
+                                    .run(tx ->
+                                            tx.enlist(raw("stock"), Codec.text().write(local.id())))
                                     .orElseThrow();
                             local.assertEffects(1);
                         })));

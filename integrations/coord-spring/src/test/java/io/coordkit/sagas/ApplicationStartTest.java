@@ -1,6 +1,5 @@
 package io.coordkit.sagas;
 
-import io.coordkit.txn.tcc.TccSteps;
 import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -19,6 +18,7 @@ import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnOrigin;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.TccCoordinator;
+import io.coordkit.txn.tcc.TccSteps;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -133,12 +133,14 @@ class ApplicationStartTest {
             heard.add(step.call().operation() + " " + TransactionSynchronizationManager.isActualTransactionActive());
             context.publishEvent("event");
         };
-        TccSteps<byte[], Void> steps = TccSteps.of((step, request) -> {
-            end.run(step, request, null);
-            return null;
-        }, end, end);
-        return GuardedParticipant.on(
-                        context.getBean(DataSource.class), raw("stock"), steps)
+        TccSteps<byte[], Void> steps = TccSteps.of(
+                (step, request) -> {
+                    end.run(step, request, null);
+                    return null;
+                },
+                end,
+                end);
+        return GuardedParticipant.on(context.getBean(DataSource.class), raw("stock"), steps)
                 .asksNobody()
                 .open();
     }

@@ -51,8 +51,9 @@ class PropertyNamesTest {
                 .withPropertyValues(
                         "coordkit.tcc.log=" + Servers.shared().h2().createDatabase("participants"),
                         "coordkit.tcc.participants.stock_EU=app:stock")
-                .run(context -> assertThat(
-                                context.getBean(Tcc.class).begin("named").run(tx -> tx.enlist(raw("stock_EU"), new byte[0])))
+                .run(context -> assertThat(context.getBean(Tcc.class)
+                                .begin("named")
+                                .run(tx -> tx.enlist(raw("stock_EU"), new byte[0])))
                         .isInstanceOf(Outcome.Committed.class));
     }
 

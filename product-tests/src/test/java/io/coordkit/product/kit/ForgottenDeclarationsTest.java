@@ -1,9 +1,9 @@
 package io.coordkit.product.kit;
 
-import static io.coordkit.testkit.internal.RawType.raw;
 import static io.coordkit.product.fixtures.Bookshop.MAX_WAIT;
 import static io.coordkit.product.fixtures.Bookshop.PACKER;
 import static io.coordkit.product.fixtures.Bookshop.STOCK;
+import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatExceptionOfType;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;

@@ -1,6 +1,5 @@
 package io.coordkit.product.pool;
 
-import io.coordkit.txn.tcc.TccSteps;
 import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -16,6 +15,7 @@ import io.coordkit.txn.Tcc;
 import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.TccCoordinator;
+import io.coordkit.txn.tcc.TccSteps;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -78,12 +78,14 @@ class TenantsTest {
     @Test
     void coordinatorAndParticipant_useTheTenantOfTheOpener() throws Exception {
         TccSteps.End<byte[], Void> end = (step, request, none) -> step.handle().execute("SELECT 1");
-        TccSteps<byte[], Void> steps = TccSteps.of((step, request) -> {
-            end.run(step, request, null);
-            return null;
-        }, end, end);
-        try (GuardedParticipant stock = GuardedParticipant.on(
-                                database, raw("stock"), steps)
+        TccSteps<byte[], Void> steps = TccSteps.of(
+                (step, request) -> {
+                    end.run(step, request, null);
+                    return null;
+                },
+                end,
+                end);
+        try (GuardedParticipant stock = GuardedParticipant.on(database, raw("stock"), steps)
                         .asksNobody()
                         .open();
                 Tcc tcc = TccCoordinator.builder()

@@ -69,8 +69,7 @@ class ArchitectureTest {
                 || access.getTarget().getFullName().matches("(com.zaxxer|org.apache.commons.pool2).*<init>.*")
                 || access.getTarget().getFullName().matches(".*Jdbi.(create|open)\\((javax.sql|java.lang.String).*"));
 
-        assertThat(borrowers)
-                .isNotEmpty().allMatch(name -> name.startsWith("jdbc.internal."));
+        assertThat(borrowers).isNotEmpty().allMatch(name -> name.startsWith("jdbc.internal."));
     }
 
     @Test

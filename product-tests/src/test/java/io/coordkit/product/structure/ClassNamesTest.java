@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Test;
 class ClassNamesTest {
     private static final Path ROOT = Path.of("..");
     private static final Pattern MODULE = Pattern.compile("<module>(?!benchmarks|examples|samples)(.+)</module>");
-    private static final Set<String> ALLOWED_TWICE = Set.of(
-            "HealthAutoConfiguration.java"); // one for each version of Spring Boot
+    private static final Set<String> ALLOWED_TWICE =
+            Set.of("HealthAutoConfiguration.java"); // one for each version of Spring Boot
 
     @Test
     void topLevelClasses_haveDifferentNames() throws IOException {

@@ -1,9 +1,9 @@
 package io.coordkit.txn.twophase;
 
-import io.coordkit.txn.ParticipantType;
 import io.coordkit.CoordException.Kind;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Remedy;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.TwoPhaseTransaction;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;

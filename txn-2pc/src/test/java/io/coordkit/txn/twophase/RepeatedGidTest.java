@@ -110,7 +110,8 @@ class RepeatedGidTest {
 
         assertOtherWork(run(coordinator, "one", tx -> write(tx, insert("b"))), "[sale] instead of [shop]");
         assertOtherWork(run(coordinator, "one", tx -> write(tx, insert("a"))), "[sale] instead of [shop]");
-        assertOtherWork(coordinator.begin("one").threePhase().run(tx -> tx.enlist(raw("refund"), new byte[0])), "[refund]");
+        assertOtherWork(
+                coordinator.begin("one").threePhase().run(tx -> tx.enlist(raw("refund"), new byte[0])), "[refund]");
         assertOtherWork(
                 run(coordinator, "two", tx -> {
                     tx.enlist(raw("refund"), new byte[0]);

@@ -304,6 +304,7 @@ abstract class TwoPhaseContract extends LockingRules {
                     return tx;
                 })
                 .orElseThrow();
-        assertThatThrownBy(() -> ended.enlist(raw("remote"), new byte[0])).hasMessageContaining("its body has returned");
+        assertThatThrownBy(() -> ended.enlist(raw("remote"), new byte[0]))
+                .hasMessageContaining("its body has returned");
     }
 }

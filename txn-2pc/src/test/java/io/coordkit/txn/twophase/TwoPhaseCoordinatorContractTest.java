@@ -1,7 +1,5 @@
 package io.coordkit.txn.twophase;
 
-import java.util.concurrent.Callable;
-import io.coordkit.txn.ParticipantType;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 
@@ -9,6 +7,7 @@ import io.coordkit.testkit.server.Servers;
 import io.coordkit.testkit.txn.CoordinatorContract;
 import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.Outcome;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TccTransaction;
 import io.coordkit.txn.TwoPhase;
@@ -27,6 +26,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Tag;
@@ -143,15 +143,15 @@ class TwoPhaseCoordinatorContractTest extends CoordinatorContract {
             throw new IllegalStateException("two-phase commit writes by the connections of its body");
         }
 
-@Override
-public <T> Outcome<T> runOrLoad(Tcc.TccBody<T> body, Callable<T> stored) {
-throw new UnsupportedOperationException();
-}
+        @Override
+        public <T> Outcome<T> runOrLoad(Tcc.TccBody<T> body, Callable<T> stored) {
+            throw new UnsupportedOperationException();
+        }
 
-@Override
-public <T> Outcome<T> runOrLoad(Tcc.TccBody<T> body, LocalWork<T> work, Callable<T> stored) {
-throw new UnsupportedOperationException();
-}
+        @Override
+        public <T> Outcome<T> runOrLoad(Tcc.TccBody<T> body, LocalWork<T> work, Callable<T> stored) {
+            throw new UnsupportedOperationException();
+        }
     }
 
     private record Transaction(TwoPhaseTransaction tx) implements TccTransaction {

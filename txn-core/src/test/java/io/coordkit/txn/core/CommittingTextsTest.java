@@ -1,10 +1,10 @@
 package io.coordkit.txn.core;
 
-import io.coordkit.jdbc.internal.runner.RestrictedConnection;
-import io.coordkit.jdbc.internal.runner.CommitBlocker;
 import static io.coordkit.txn.core.LocalWorkContract.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.jdbc.internal.runner.CommitBlocker;
+import io.coordkit.jdbc.internal.runner.RestrictedConnection;
 import io.coordkit.testkit.server.Servers;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -100,7 +100,8 @@ class CommittingTextsTest {
     private static Run run(Connection session, String text, boolean lend) throws SQLException {
         session.setAutoCommit(false);
         execute(session, "INSERT INTO marks VALUES (1)");
-        RestrictedConnection lent = new RestrictedConnection(session, new CommitBlocker(session, "texts", inDoubt -> {}));
+        RestrictedConnection lent =
+                new RestrictedConnection(session, new CommitBlocker(session, "texts", inDoubt -> {}));
         boolean failed = false;
         boolean noticed = false;
         try {

@@ -1,10 +1,10 @@
 package io.coordkit.txn.core;
 
-import io.coordkit.jdbc.internal.runner.RestrictedConnection;
-import io.coordkit.jdbc.internal.runner.CommitBlocker;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.jdbc.internal.runner.CommitBlocker;
+import io.coordkit.jdbc.internal.runner.RestrictedConnection;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.Deadlock;
 import io.coordkit.txn.TxnException;
@@ -243,7 +243,8 @@ abstract class LocalWorkContract {
                         }
                         return answer;
                     });
-            RestrictedConnection borrowed = new RestrictedConnection(watched, new CommitBlocker(watched, gid, inDoubt -> {}));
+            RestrictedConnection borrowed =
+                    new RestrictedConnection(watched, new CommitBlocker(watched, gid, inDoubt -> {}));
             borrowed.connection().createStatement().executeQuery("SELECT 1");
             borrowed.connection().prepareStatement("SELECT 2").close();
             borrowed.takeBack();
@@ -293,7 +294,8 @@ abstract class LocalWorkContract {
     @Test
     void theConnectionOfTheDriver_cannotBeUnwrapped() throws SQLException {
         try (Connection session = database().getConnection()) {
-            Connection lent = new RestrictedConnection(session, new CommitBlocker(session, gid, inDoubt -> {})).connection();
+            Connection lent =
+                    new RestrictedConnection(session, new CommitBlocker(session, gid, inDoubt -> {})).connection();
             assertThat(lent.isWrapperFor(session.getClass())).isFalse();
             assertThatThrownBy(() -> lent.unwrap(session.getClass())).hasMessageContaining("is not allowed here");
         }

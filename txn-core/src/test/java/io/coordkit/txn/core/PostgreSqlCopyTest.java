@@ -1,12 +1,12 @@
 package io.coordkit.txn.core;
 
-import io.coordkit.jdbc.internal.runner.RestrictedConnection;
-import io.coordkit.jdbc.internal.runner.CommitBlocker;
 import static io.coordkit.txn.core.LocalWorkContract.execute;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.jdbc.internal.runner.CommitBlocker;
+import io.coordkit.jdbc.internal.runner.RestrictedConnection;
 import io.coordkit.testkit.server.Servers;
 import java.io.StringReader;
 import java.io.StringWriter;

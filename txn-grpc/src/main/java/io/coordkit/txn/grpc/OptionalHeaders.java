@@ -12,10 +12,7 @@ import io.grpc.ServerInterceptors;
 import io.grpc.stub.MetadataUtils;
 import java.util.Objects;
 
-/**
- * Carries values in the metadata of a call, where earlier releases ignore them. They are no fields of the messages,
- * because an application may use classes that it has generated from a released proto file.
- */
+/** Carries optional values in the metadata of a call, where processes of release 8 also send and expect them. */
 final class OptionalHeaders implements ServerInterceptor {
     /** {@code 1} for {@link io.coordkit.saga.spi.SagaCall#isRepeat}. */
     static final Metadata.Key<String> REPEAT = key("coordkit-repeat");

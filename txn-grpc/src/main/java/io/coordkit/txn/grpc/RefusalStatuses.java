@@ -16,8 +16,6 @@ import java.util.Optional;
  * Converts refusals of participants to gRPC statuses and back. A refusal has the status FAILED_PRECONDITION, and its
  * code is in the metadata. Proxies, load balancers and gRPC itself can answer with any status. So only the metadata
  * show that the participant has answered.
- *
- * <p>Processes of release 1 neither send nor read a business code or {@code coordkit-busy}.
  */
 final class RefusalStatuses {
     private static final Metadata.Key<String> CODE = key("coordkit-refusal");

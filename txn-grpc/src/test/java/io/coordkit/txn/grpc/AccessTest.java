@@ -241,7 +241,9 @@ class AccessTest {
                         }
                     })
                     .open()) {
-                assertThat(tcc.begin("gid").timeout(Duration.ofSeconds(60)).run(tx -> tx.enlist(raw("stock"), new byte[0])))
+                assertThat(tcc.begin("gid")
+                                .timeout(Duration.ofSeconds(60))
+                                .run(tx -> tx.enlist(raw("stock"), new byte[0])))
                         .isInstanceOf(Outcome.Committed.class);
                 long end = System.nanoTime() + Duration.ofSeconds(60).toNanos();
                 while (!tcc.unfinished(1).isEmpty()) {

@@ -1,7 +1,7 @@
 package io.coordkit.txn.grpc;
 
-import static io.coordkit.testkit.internal.RawType.raw;
 import static io.coordkit.testkit.Patiently.await;
+import static io.coordkit.testkit.internal.RawType.raw;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;

@@ -1,7 +1,5 @@
 package io.coordkit.txn.grpc;
 
-import io.coordkit.txn.Codec;
-import io.coordkit.txn.ParticipantType;
 import static io.coordkit.testkit.internal.RawType.raw;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
@@ -9,8 +7,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.testkit.TestSize;
 import io.coordkit.testkit.TooLate;
+import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantBusyException;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.core.LogInquiries;
 import io.coordkit.txn.core.RetrySchedule;

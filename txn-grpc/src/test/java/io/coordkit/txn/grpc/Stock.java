@@ -2,17 +2,18 @@ package io.coordkit.txn.grpc;
 
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
-import org.jspecify.annotations.Nullable;
+import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.tcc.StepContext;
 import io.coordkit.txn.tcc.TccSteps;
-import io.coordkit.txn.RefusedException;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jdbi.v3.core.Jdbi;
+import org.jspecify.annotations.Nullable;
 
 /** A participant with one product: its payload is the quantity, as text. */
 final class Stock implements TccSteps<Integer, Void> {
-    static final ParticipantType<Integer, Void> TYPE = ParticipantType.of("stock", Codec.of(Stock::payload, Stock::read));
+    static final ParticipantType<Integer, Void> TYPE =
+            ParticipantType.of("stock", Codec.of(Stock::payload, Stock::read));
 
     /** How many of the next confirms fail. */
     final AtomicInteger failingConfirms = new AtomicInteger();
@@ -37,11 +38,12 @@ final class Stock implements TccSteps<Integer, Void> {
 
     @Override
     public @Nullable Void onTry(StepContext step, Integer quantity) {
-        int changed = step.handle().execute(
-                "UPDATE stock SET available = available - ?, reserved = reserved + ? WHERE available >= ?",
-                quantity,
-                quantity,
-                quantity);
+        int changed = step.handle()
+                .execute(
+                        "UPDATE stock SET available = available - ?, reserved = reserved + ? WHERE available >= ?",
+                        quantity,
+                        quantity,
+                        quantity);
         if (changed == 0) {
             throw new RefusedException("çok az: fewer than " + quantity + " left");
         }
@@ -58,7 +60,8 @@ final class Stock implements TccSteps<Integer, Void> {
 
     @Override
     public void onCancel(StepContext step, Integer quantity, @Nullable Void none) {
-        step.handle().execute("UPDATE stock SET reserved = reserved - ?, available = available + ?", quantity, quantity);
+        step.handle()
+                .execute("UPDATE stock SET reserved = reserved - ?, available = available + ?", quantity, quantity);
     }
 
     /** The numbers available, reserved and sold, separated by slashes. */

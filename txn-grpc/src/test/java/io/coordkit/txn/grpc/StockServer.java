@@ -31,9 +31,7 @@ final class StockServer implements AutoCloseable {
     StockServer(int initial) {
         FirstCall.require();
         stock = new Stock(Jdbi.create(pool), initial);
-        guarded = GuardedParticipant.on(pool, Stock.TYPE, stock)
-                .asksNobody()
-                .open();
+        guarded = GuardedParticipant.on(pool, Stock.TYPE, stock).asksNobody().open();
         server = start(0);
         port = server.getPort();
     }

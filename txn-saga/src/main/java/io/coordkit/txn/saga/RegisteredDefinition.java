@@ -26,8 +26,7 @@ record RegisteredDefinition<I>(Saga<I> saga, String key, StepList steps, List<St
     /**
      * Inverts all bits of a key; inverting twice gives the original. A saga is stored under the inverted key while an
      * operator's action changes its calls, for example by giving a step a new idempotency key. That change is in the
-     * {@link StepNotes}, which processes of release 3 ignore, so they would make the wrong call. They do not
-     * know the inverted key, and so never claim such a saga.
+     * {@link StepNotes}. Release 8 stores and claims such sagas under the same key.
      */
     static String invertedKey(String key) {
         return HexFormat.of().toHexDigits(~HexFormat.fromHexDigitsToLong(key));

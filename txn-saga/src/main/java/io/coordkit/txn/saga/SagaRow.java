@@ -27,7 +27,7 @@ final class SagaRow implements SagaStatus {
         FAILED(1),
         KEY_FORGOTTEN(2),
         IN_DOUBT(3),
-        /** By an operator. Processes of release 3 read this and all higher codes as {@link #FAILED}. */
+        /** By an operator. */
         STOPPED(4),
         /** The participant's guard cannot tell what remains of the step. */
         GUARD_IN_DOUBT(5),

@@ -25,7 +25,7 @@ record StepList(List<Entry> entries) {
         OUTSIDE
     }
 
-    /** What a step waits for. The first letter is stored. Releases 1 to 4 cannot read a saga that has one. */
+    /** What a step waits for. The first letter is stored. */
     enum Waiting {
         NONE,
         SIGNAL,

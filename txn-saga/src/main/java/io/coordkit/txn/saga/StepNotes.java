@@ -8,8 +8,7 @@ import java.util.stream.Stream;
 
 /**
  * Numbers that only the steps of a saga with failures have. They are stored in the column {@code steps} after kind and
- * role, as in {@code charge:OSs1a1:}. Processes of release 3 skip them there, and never write that column
- * again. Immutable.
+ * role, as in {@code charge:OSs1a1:}. Immutable.
  */
 record StepNotes(Map<Key, Integer> numbers) {
     static final StepNotes NONE = new StepNotes(Map.of());

@@ -80,7 +80,8 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
     public static <Q, R> GuardedParticipantBuilder<Q> on(
             DataSource dataSource, ParticipantType<Q, R> type, TccSteps<Q, R> steps) {
         StepCodecs<Q, R> codecs = StepCodecs.of(type);
-        return new GuardedParticipantBuilder<>(dataSource, type.name(), codecs, runtime -> GuardedBranches.open(runtime, steps, codecs));
+        return new GuardedParticipantBuilder<>(
+                dataSource, type.name(), codecs, runtime -> GuardedBranches.open(runtime, steps, codecs));
     }
 
     /**
@@ -99,7 +100,7 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
             DataSource dataSource, ParticipantType<Q, R> type, OutsideSteps<Q, R> steps, KeyGuarantee guarantee) {
         StepCodecs<Q, R> codecs = StepCodecs.of(type);
         return new GuardedParticipantBuilder<>(
-                        dataSource, type.name(), codecs, ExternalCallBranches.opener(steps, codecs, guarantee));
+                dataSource, type.name(), codecs, ExternalCallBranches.opener(steps, codecs, guarantee));
     }
 
     @Override

@@ -57,7 +57,8 @@ public final class GuardedParticipantBuilder<P> {
     private boolean asksNobody;
     private @Nullable TryLockOptions locking;
 
-    GuardedParticipantBuilder(DataSource dataSource, String name, StepCodecs<P, ?> codecs, ParticipantBranches.Opener opener) {
+    GuardedParticipantBuilder(
+            DataSource dataSource, String name, StepCodecs<P, ?> codecs, ParticipantBranches.Opener opener) {
         this.dataSource = dataSource;
         this.name = name;
         this.codecs = codecs;

@@ -1,10 +1,10 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.saga.KeyGuarantee;
 import static io.coordkit.txn.spi.Operation.TRY;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.CoordkitServers;

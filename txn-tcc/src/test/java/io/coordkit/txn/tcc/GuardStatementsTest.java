@@ -62,9 +62,7 @@ class GuardStatementsTest {
     private GuardedParticipant open(String url, EveryStep step) {
         pool.setJdbcUrl(url);
         pool.setMaximumPoolSize(2);
-        return GuardedParticipant.on(
-                        (DataSource) watched(DataSource.class, pool, ""),
-                        raw("stock"), step)
+        return GuardedParticipant.on((DataSource) watched(DataSource.class, pool, ""), raw("stock"), step)
                 .asksNobody()
                 .open();
     }
@@ -113,7 +111,8 @@ class GuardStatementsTest {
     @ValueSource(strings = {"PostgreSQL", "MariaDB"})
     void usualTryAndConfirm_takeOneStatementEach(String database) throws Exception {
         String url = database.equals("MariaDB") ? mariaDb() : postgreSql();
-        try (GuardedParticipant stock = open(url, step -> effects.add(step.call().operation()))) {
+        try (GuardedParticipant stock =
+                open(url, step -> effects.add(step.call().operation()))) {
             assertThat(call(stock, "sold", TRY)).containsExactly("INSERT", "COMMIT");
             assertThat(call(stock, "sold", CONFIRM)).containsExactly("UPDATE", "COMMIT");
             call(stock, "returned", TRY);
@@ -149,7 +148,8 @@ class GuardStatementsTest {
     @ValueSource(strings = {"compensateOnDuplicateKeyUpdateCounts", "useAffectedRows", "useServerPrepStmts"})
     void settingsOfConnectorJ_repeatNoStep(String setting) throws Exception {
         String url = mariaDb() + "&" + setting + "=true";
-        try (GuardedParticipant stock = open(url, step -> effects.add(step.call().operation()))) {
+        try (GuardedParticipant stock =
+                open(url, step -> effects.add(step.call().operation()))) {
             for (Operation operation : List.of(TRY, TRY, CANCEL, CANCEL)) {
                 call(stock, "repeated", operation);
             }
@@ -182,10 +182,12 @@ class GuardStatementsTest {
             step.handle().afterCommit(() -> actions.add("committed"));
             step.handle().afterRollback(() -> actions.add("rolled back"));
             step.handle().execute("CREATE TABLE seat (place INT)");
-            step.handle().execute("CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql"
-                    + " AS 'BEGIN RAISE ''sold out'' USING ERRCODE = ''" + state + "''; END'");
-            step.handle().execute("CREATE CONSTRAINT TRIGGER late AFTER INSERT ON seat INITIALLY DEFERRED"
-                    + " FOR EACH ROW EXECUTE FUNCTION refuse()");
+            step.handle()
+                    .execute("CREATE FUNCTION refuse() RETURNS trigger LANGUAGE plpgsql"
+                            + " AS 'BEGIN RAISE ''sold out'' USING ERRCODE = ''" + state + "''; END'");
+            step.handle()
+                    .execute("CREATE CONSTRAINT TRIGGER late AFTER INSERT ON seat INITIALLY DEFERRED"
+                            + " FOR EACH ROW EXECUTE FUNCTION refuse()");
             step.handle().execute("INSERT INTO seat VALUES (1)");
         })) {
             assertThatThrownBy(() -> call(stock, "deferred", TRY)).hasMessageContaining("sold out");

@@ -1,7 +1,6 @@
 package io.coordkit.txn.tcc;
 
 import static io.coordkit.testkit.internal.RawType.raw;
-import io.coordkit.txn.spi.BranchCall;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.testkit.Patiently;
@@ -12,6 +11,7 @@ import io.coordkit.testkit.sql.InSurroundings;
 import io.coordkit.testkit.sql.Surroundings;
 import io.coordkit.testkit.sql.SurroundingsContract;
 import io.coordkit.testkit.txn.ParticipantContract;
+import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.Operation;
@@ -68,18 +68,18 @@ class GuardSurroundingsTest {
                 surroundings.execute("CREATE TABLE effects (effect VARCHAR(200))");
                 EveryStep business = step -> {
                     BranchCall call = step.call();
-                    step.handle().execute(
-                            "INSERT INTO " + surroundings.schema() + ".effects VALUES (?)",
-                            call.gid() + call.branch() + call.operation());
+                    step.handle()
+                            .execute(
+                                    "INSERT INTO " + surroundings.schema() + ".effects VALUES (?)",
+                                    call.gid() + call.branch() + call.operation());
                     if (mustFail()) {
                         throw new IllegalStateException("business fails, as asked");
                     }
                 };
-                return surroundings.open(
-                        pool -> GuardedParticipant.on(pool, raw("participant"), business)
-                                .reservationTtl(Duration.ofSeconds(1))
-                                .asks("home", inquiries)
-                                .open());
+                return surroundings.open(pool -> GuardedParticipant.on(pool, raw("participant"), business)
+                        .reservationTtl(Duration.ofSeconds(1))
+                        .asks("home", inquiries)
+                        .open());
             }
 
             @Override

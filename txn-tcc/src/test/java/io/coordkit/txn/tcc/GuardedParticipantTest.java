@@ -1,10 +1,6 @@
 package io.coordkit.txn.tcc;
 
-import java.util.concurrent.CopyOnWriteArrayList;
 import static io.coordkit.testkit.internal.RawType.raw;
-import io.coordkit.txn.Codec;
-import io.coordkit.txn.ParticipantType;
-import org.jspecify.annotations.Nullable;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
@@ -15,6 +11,8 @@ import io.coordkit.sql.SqlErrors;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.Deadlock;
 import io.coordkit.testkit.server.FreePort;
+import io.coordkit.txn.Codec;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.spi.BranchCall;
@@ -33,6 +31,7 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -40,6 +39,7 @@ import org.h2.jdbcx.JdbcConnectionPool;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -183,8 +183,7 @@ class GuardedParticipantTest {
         CompletableFuture<InquiryReply> end = new CompletableFuture<>();
         InquiryReply cancelled = new InquiryReply.Cancel(1, "nobody lives");
         int each = 20;
-        try (GuardedParticipant participant = GuardedParticipant.on(
-                        pool, raw("stock"), EveryStep.NOTHING)
+        try (GuardedParticipant participant = GuardedParticipant.on(pool, raw("stock"), EveryStep.NOTHING)
                 .asks("blocked", inquiry -> CompletableFuture.completedStage(end.join()))
                 .asks("home", inquiry -> CompletableFuture.completedStage(cancelled))
                 .reservationTtl(Duration.ofMillis(50))
@@ -223,9 +222,8 @@ class GuardedParticipantTest {
 
     @Test
     void secondPhaseHasNoNo_soItCountsAsAFailureAndLeavesTheReservation() throws Exception {
-        BranchEndpoint participant = GuardedParticipant.on(pool, TYPE, new Stubborn())
-                .asksNobody()
-                .open();
+        BranchEndpoint participant =
+                GuardedParticipant.on(pool, TYPE, new Stubborn()).asksNobody().open();
         assertThat(call(participant, Operation.TRY)).isEqualTo(new BranchReply.Done());
         assertThatThrownBy(() -> call(participant, Operation.CONFIRM)).hasMessageContaining("only a try");
         assertThatThrownBy(() -> call(participant, Operation.CANCEL)).hasMessageContaining("only a try");
@@ -283,9 +281,8 @@ class GuardedParticipantTest {
 
     @Test
     void branchOfAnotherParticipant_onTheSameDatabase_isNotTakenForItsOwn() throws Exception {
-        BranchEndpoint stock = GuardedParticipant.on(pool, TYPE, new Stubborn())
-                .asksNobody()
-                .open();
+        BranchEndpoint stock =
+                GuardedParticipant.on(pool, TYPE, new Stubborn()).asksNobody().open();
         BranchEndpoint credit = GuardedParticipant.on(pool, TYPE, new Stubborn())
                 .name("credit")
                 .asksNobody()
@@ -309,7 +306,8 @@ class GuardedParticipantTest {
         }
         List<Operation> steps = new CopyOnWriteArrayList<>();
         EveryStep business = step -> steps.add(step.call().operation());
-        GuardedParticipantBuilder<byte[]> builder = GuardedParticipant.on(pool, raw("stock"), business).asksNobody();
+        GuardedParticipantBuilder<byte[]> builder =
+                GuardedParticipant.on(pool, raw("stock"), business).asksNobody();
 
         try (GuardedParticipant stock = builder.open()) {
             assertThat(stock.reservations(10)).isEmpty();
@@ -327,7 +325,8 @@ class GuardedParticipantTest {
         Codec<String> unreadable = Codec.of(Codec.text()::write, bytes -> {
             throw new IOException("not a message");
         });
-        BranchEndpoint participant = GuardedParticipant.on(pool, ParticipantType.of("stock", unreadable), new Stubborn())
+        BranchEndpoint participant = GuardedParticipant.on(
+                        pool, ParticipantType.of("stock", unreadable), new Stubborn())
                 .asksNobody()
                 .open();
         assertThat(call(participant, Operation.TRY))
@@ -342,9 +341,8 @@ class GuardedParticipantTest {
 
     @Test
     void closedParticipant_doesNotAnswer() {
-        BranchEndpoint participant = GuardedParticipant.on(pool, TYPE, new Stubborn())
-                .asksNobody()
-                .open();
+        BranchEndpoint participant =
+                GuardedParticipant.on(pool, TYPE, new Stubborn()).asksNobody().open();
         participant.close();
         participant.close();
         assertThatThrownBy(() -> call(participant, Operation.TRY)).hasMessageContaining("closed");
@@ -366,15 +364,15 @@ class GuardedParticipantTest {
                         .open())
                 .isInstanceOf(BackendUnreachableException.class);
         assertThatIllegalArgumentException()
-                .isThrownBy(() ->
-                        GuardedParticipant.on(pool, TYPE, new Stubborn()).threads(0))
+                .isThrownBy(
+                        () -> GuardedParticipant.on(pool, TYPE, new Stubborn()).threads(0))
                 .withMessageContaining("0");
     }
 
     @Test
     void whomToAsk_mustBeSaid() {
-        assertThatThrownBy(() ->
-                        GuardedParticipant.on(pool, TYPE, new Stubborn()).open())
+        assertThatThrownBy(
+                        () -> GuardedParticipant.on(pool, TYPE, new Stubborn()).open())
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("asksNobody");
         assertThatThrownBy(() -> GuardedParticipant.on(pool, TYPE, new Stubborn())
@@ -383,8 +381,8 @@ class GuardedParticipantTest {
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("'home'");
         assertThatIllegalArgumentException()
-                .isThrownBy(() ->
-                        GuardedParticipant.on(pool, TYPE, new Stubborn()).reservationTtl(Duration.ZERO))
+                .isThrownBy(
+                        () -> GuardedParticipant.on(pool, TYPE, new Stubborn()).reservationTtl(Duration.ZERO))
                 .withMessageContaining("PT0S");
     }
 

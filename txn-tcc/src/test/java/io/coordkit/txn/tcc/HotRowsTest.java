@@ -1,8 +1,5 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.txn.Codec;
-import io.coordkit.txn.ParticipantType;
-import org.jspecify.annotations.Nullable;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariConfig;
@@ -10,7 +7,9 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.testkit.Crowd;
 import io.coordkit.testkit.TestSize;
 import io.coordkit.testkit.server.MariaDbServer;
+import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantBusyException;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
@@ -29,6 +28,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jdbi.v3.core.Jdbi;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;

@@ -1,11 +1,11 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.saga.KeyGuarantee;
 import static io.coordkit.txn.spi.Operation.CANCEL;
 import static io.coordkit.txn.spi.Operation.CONFIRM;
 import static io.coordkit.txn.spi.Operation.TRY;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;

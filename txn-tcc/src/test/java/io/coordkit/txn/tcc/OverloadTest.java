@@ -1,10 +1,10 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.saga.KeyGuarantee;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.memory.MemoryLocks;
+import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.AbortCode;

@@ -30,8 +30,7 @@ class PostgreSqlGuardTest extends SqlServerGuardContract {
 
     private static BranchReply call(EveryStep business, String gid) throws Exception {
         TxnOrigin origin = new TxnOrigin("home", "coordinator/1", 1, Instant.EPOCH);
-        try (GuardedParticipant participant = GuardedParticipant.on(
-                        database(), raw("stock"), business)
+        try (GuardedParticipant participant = GuardedParticipant.on(database(), raw("stock"), business)
                 .asksNobody()
                 .open()) {
             return participant

@@ -49,7 +49,8 @@ class SmallPoolTest {
     }
 
     private static GuardedParticipant stock(DataSource database) {
-        EveryStep business = step -> step.handle().execute("UPDATE stock SET reserved = reserved + ?", step.call().operation() == Operation.TRY ? 1 : -1);
+        EveryStep business = step -> step.handle()
+                .execute("UPDATE stock SET reserved = reserved + ?", step.call().operation() == Operation.TRY ? 1 : -1);
         return GuardedParticipant.on(database, raw("stock"), business)
                 .asksNobody()
                 .open();

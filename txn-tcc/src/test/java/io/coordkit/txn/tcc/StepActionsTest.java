@@ -58,9 +58,8 @@ class StepActionsTest {
         TxnOrigin origin =
                 new TxnOrigin("home", "coordinator/1", 1, Instant.now().plusSeconds(600));
         BranchReply reply = new BranchReply.ReadOnly();
-        try (GuardedParticipant stock = GuardedParticipant.on(pool, raw("stock"), step)
-                .asksNobody()
-                .open()) {
+        try (GuardedParticipant stock =
+                GuardedParticipant.on(pool, raw("stock"), step).asksNobody().open()) {
             for (Operation operation : operations) {
                 reply = stock.call(
                                 new BranchCall("gid", "1", "stock", operation, 1, origin, Payload.of(new byte[0]), ""))

@@ -1,9 +1,9 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.saga.KeyGuarantee;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.testkit.txn.PaymentService;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;

@@ -1,8 +1,8 @@
 package io.coordkit.lock.internal.engine;
 
-import io.coordkit.lock.FencedLock;
 import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.LogText;
+import io.coordkit.lock.FencedLock;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockTimeoutException;
 import io.coordkit.lock.LockUnreachableException;

@@ -45,7 +45,7 @@ public final class EntityIdGenerator implements BeforeExecutionGenerator, Annota
         initialize(annotation, context.getMemberDetails().toJavaMember(), context);
     }
 
-    /** Is called by earlier versions. Their constructors for generators differ, but they all have this method. */
+    /** Is called by older versions of Hibernate. Their constructors for generators differ, but all have this method. */
     @Override
     @SuppressWarnings("removal")
     public void initialize(GeneratedId annotation, Member id, GeneratorCreationContext context) {

@@ -1,6 +1,7 @@
 package io.coordkit.txn.twophase.processes;
 
 import static io.coordkit.testkit.internal.RawType.raw;
+
 import io.coordkit.testkit.txn.SharedHalt;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TwoPhase;

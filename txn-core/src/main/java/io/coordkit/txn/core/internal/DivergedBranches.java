@@ -28,7 +28,7 @@ import org.slf4j.LoggerFactory;
  * entry of its own, which needs attention until an operator ends it. All logs and all releases can keep that entry.
  *
  * <p>A participant reports what its branch did in the epoch of its question. Logs do not use that epoch otherwise, so
- * all transports pass the report on, and earlier releases answer as usual.
+ * all transports pass the report on.
  */
 public final class DivergedBranches {
     private static final Logger logger = LoggerFactory.getLogger(DivergedBranches.class);

@@ -18,7 +18,7 @@ public record TakeoverClaim(String coordinator, @Nullable String kind, Predicate
         TxnNames.coordinator(coordinator);
     }
 
-    /** A claim of transactions of every kind, as release 1 makes it. */
+    /** A claim of transactions of every kind. */
     public static TakeoverClaim ofAll(String coordinator) {
         return new TakeoverClaim(coordinator, null, any -> true);
     }
@@ -40,8 +40,8 @@ public record TakeoverClaim(String coordinator, @Nullable String kind, Predicate
     }
 
     /**
-     * The predicate for transactions without a kind, with a further condition for all transactions. The released
-     * interface of logs has no parameter for that condition.
+     * The predicate for transactions without a kind, with a further condition for all transactions. The interface
+     * of logs has no parameter for that condition.
      */
     public record Choice(Predicate<TxnRecord> withoutKind, Predicate<TxnRecord> wanted)
             implements Predicate<TxnRecord> {

@@ -1,16 +1,16 @@
 package io.coordkit.txn.tcc.bank;
 
-import io.coordkit.txn.tcc.ConfirmList;
-import io.coordkit.txn.tcc.TccListSteps;
-import org.jspecify.annotations.Nullable;
-import io.coordkit.txn.tcc.StepContext;
 import io.coordkit.txn.RefusedException;
+import io.coordkit.txn.tcc.ConfirmList;
+import io.coordkit.txn.tcc.StepContext;
+import io.coordkit.txn.tcc.TccListSteps;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
 import java.util.Map;
 import java.util.stream.Collectors;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Accounts in one database. A try reserves an outgoing amount or announces an incoming one; a confirm makes it final. A
@@ -72,7 +72,8 @@ final class BankAccounts implements TccListSteps<String[], Void> {
     }
 
     private static void confirm(Handle handle, String[] payload) {
-        change(handle,
+        change(
+                handle,
                 payload,
                 isIn(payload) ? "coming = coming - :amount, balance = balance + :amount" : "frozen = frozen - :amount");
     }

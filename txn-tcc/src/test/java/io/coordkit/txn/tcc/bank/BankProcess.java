@@ -1,6 +1,7 @@
 package io.coordkit.txn.tcc.bank;
 
 import static io.coordkit.testkit.internal.RawType.raw;
+
 import com.zaxxer.hikari.HikariConfig;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.CoordException;
@@ -138,10 +139,12 @@ final class BankProcess {
             LockSupport.parkNanos(PAUSE.toNanos());
             int part = split ? amount / 2 : amount;
             if (split) {
-                tx.enlist(raw(participant((from + 2) % banks)),
+                tx.enlist(
+                        raw(participant((from + 2) % banks)),
                         BankAccounts.payload("in", random.nextInt(accounts), amount - part));
             }
-            return tx.enlist(raw(participant((from + 1) % banks)), BankAccounts.payload("in", random.nextInt(accounts), part));
+            return tx.enlist(
+                    raw(participant((from + 1) % banks)), BankAccounts.payload("in", random.nextInt(accounts), part));
         });
         System.out.println(gid + " " + outcome.getClass().getSimpleName());
     }

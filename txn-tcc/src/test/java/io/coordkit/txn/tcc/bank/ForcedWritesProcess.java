@@ -1,6 +1,7 @@
 package io.coordkit.txn.tcc.bank;
 
 import static io.coordkit.testkit.internal.RawType.raw;
+
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.core.FileTxnLog;

@@ -153,8 +153,9 @@ class AbortCodesTest {
                     return SILENT.call(call);
                 })
                 .open()) {
-            Callable<Outcome<String>> call = () ->
-                    narrow.begin("first").timeout(Duration.ofSeconds(4)).run(tx -> tx.enlist(raw("silent"), new byte[0]));
+            Callable<Outcome<String>> call = () -> narrow.begin("first")
+                    .timeout(Duration.ofSeconds(4))
+                    .run(tx -> tx.enlist(raw("silent"), new byte[0]));
             FutureTask<Outcome<String>> first = new FutureTask<>(call);
             new Thread(first, "first").start();
             assertThat(tried.await(60, TimeUnit.SECONDS)).isTrue();

@@ -55,10 +55,14 @@ class CallsInTheBodyTest {
             .open();
     private final GuardedParticipant plain = GuardedParticipant.on(
                     database,
-                    PLAIN, TccSteps.of((step, request) -> {
-steps.add("plain try");
-return null;
-}, (step, request, none) -> {}, (step, request, none) -> {}))
+                    PLAIN,
+                    TccSteps.of(
+                            (step, request) -> {
+                                steps.add("plain try");
+                                return null;
+                            },
+                            (step, request, none) -> {},
+                            (step, request, none) -> {}))
             .asksNobody()
             .open();
     private final Tcc tcc = TccCoordinator.builder()

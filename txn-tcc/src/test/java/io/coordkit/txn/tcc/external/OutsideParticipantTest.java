@@ -1,6 +1,5 @@
 package io.coordkit.txn.tcc.external;
 
-import io.coordkit.saga.KeyGuarantee;
 import static io.coordkit.txn.spi.Operation.CANCEL;
 import static io.coordkit.txn.spi.Operation.CONFIRM;
 import static io.coordkit.txn.spi.Operation.TRY;
@@ -10,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.ConfigurationException;
 import io.coordkit.lock.LockClient;
+import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.txn.PaymentService;
 import io.coordkit.txn.BranchAdmin;

@@ -157,9 +157,7 @@ final class OuterTransactions implements AutoCloseable {
         };
     }
 
-    /**
-     * Released programs may nest the transactions of components that they have built themselves, so that stays allowed.
-     */
+    /** Only components of the starter refuse nesting. Those that the application has built itself allow it. */
     private void refuseNesting() {
         for (TransactionSynchronization each : callbacks) {
             if (isOfStarter && each instanceof TransactionBoundary open && open.refusesNesting()) {

@@ -33,7 +33,7 @@ final class SagaChoices {
                 : SettleChoice.ABORTED_ACTION_DROPPED;
     }
 
-    /** The headings are released names in the JSON of {@code coordctl}. */
+    /** The headings are also names in the JSON of {@code coordctl}, which scripts read. */
     static Advice advice(SagaDetails saga, boolean tookEffect) {
         SettleChoice choice = of(saga, tookEffect);
         String command = TxnCommands.saga(

@@ -25,7 +25,7 @@ public record ItemDetail(
         this(row, facts, parts, null, null);
     }
 
-    /** Returns the facts for a person to read. JSON keeps the released name of a saga's time of attention. */
+    /** Returns the facts for a person to read. In JSON, a saga's time of attention is named {@code stopped}. */
     public Map<String, Object> factsInWords() {
         Map<String, Object> named = new LinkedHashMap<>();
         facts.forEach((name, value) -> named.put(name.equals("stopped") ? "needs attention since" : name, value));

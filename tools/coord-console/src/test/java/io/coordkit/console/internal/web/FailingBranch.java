@@ -1,6 +1,5 @@
 package io.coordkit.console.internal.web;
 
-import io.coordkit.saga.KeyGuarantee;
 import static io.coordkit.txn.spi.Operation.CANCEL;
 import static io.coordkit.txn.spi.Operation.CONFIRM;
 import static io.coordkit.txn.spi.Operation.TRY;
@@ -9,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.console.internal.section.Section;
 import io.coordkit.console.internal.txn.BranchSection;
+import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;

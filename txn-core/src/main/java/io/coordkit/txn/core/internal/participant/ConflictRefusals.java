@@ -4,9 +4,9 @@ import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 
 /**
- * The refusals that only other transactions have caused: by a conflict in a database, or by overload. Coordinators of
- * all releases that know {@link io.coordkit.txn.AbortCode#BUSY} abort with that code. The kinds of refusal are
- * released, so a business code marks these.
+ * The refusals that only other transactions have caused: by a conflict in a database, or by overload. Coordinators abort
+ * with {@link io.coordkit.txn.AbortCode#BUSY}. A business code marks these refusals, because the wire format has a
+ * fixed set of kinds.
  */
 public final class ConflictRefusals {
     private static final String CODE = "coordkit-conflict";

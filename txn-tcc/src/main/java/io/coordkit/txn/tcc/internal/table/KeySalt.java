@@ -15,7 +15,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the idempotency keys of services without a name apart, by a random text for each table of external calls. A
- * table of releases 1 to 4 gets none, because their processes would retry a try under another key. Thread-safe.
+ * table of releases 1 to 4 gets none, because its open tries were sent under keys without one. Thread-safe.
  */
 public final class KeySalt {
     private static final Logger log = LoggerFactory.getLogger(KeySalt.class);

@@ -23,7 +23,7 @@ public record NotesTable(TccGuardColumns layout) {
     /** Stores the state and the notes of a row that this transaction has locked. */
     public void store(Statements sql, BranchKey key, State state, BranchNotes notes) throws SQLException {
         if (!state.isStopped()) {
-            notes.stop = Stop.DOUBT; // an earlier release may stop the branch next
+            notes.stop = Stop.DOUBT; // forgets the cause of an earlier stop
         }
         sql.update(
                 "UPDATE " + layout.table() + " SET " + change(state, notes) + layout.ifNotes(", notes = ?")

@@ -90,7 +90,7 @@ public record StoredBranch(
         return isAtTry() && answer == ExternalCallTable.UNKNOWN;
     }
 
-    /** Includes the columns that earlier releases change, because these leave the notes alone. It differs by branch. */
+    /** Includes the columns that can change without a change of the notes. It differs by branch. */
     @Override
     public String revision() {
         return notes.revision + "." + stored.code + answer + decision.code + "." + Integer.toHexString(id().hashCode());

@@ -225,8 +225,8 @@ public final class TccGuardTable {
     }
 
     /**
-     * Marks the branch as in doubt, or removes the mark. Processes of release 1 do not know this mark,
-     * and delete all rows of ended branches that are old enough. So the time of a marked row is set to {@link #NEVER}.
+     * Marks the branch as in doubt, or removes the mark. The time of a marked row is stored as {@link #NEVER}, so the
+     * row is never old enough to be deleted.
      *
      * @return false if there was no mark to remove, or no row
      */
