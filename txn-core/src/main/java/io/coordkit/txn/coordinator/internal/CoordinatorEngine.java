@@ -113,17 +113,6 @@ public final class CoordinatorEngine implements AutoCloseable {
     }
 
     /**
-     * Asks the branches for their votes, decides, and returns the outcome.
-     *
-     * @param value the value to return if the transaction commits
-     * @throws InterruptedException if the thread is interrupted before the decision; the transaction is then aborted
-     */
-    public <T> Outcome<T> run(String gid, TxnStart start, List<TxnBranch> branches, T value)
-            throws InterruptedException {
-        return begin(gid, start, branches, this.<T>writerInLog()).decide(new RunValue<>(value, null));
-    }
-
-    /**
      * Accepts a transaction whose branches are complete. If this method throws, the run has not begun, and no branch is
      * called.
      *
@@ -139,7 +128,12 @@ public final class CoordinatorEngine implements AutoCloseable {
         return DecisionWriter.inLog(runtime);
     }
 
-    /** Returns the writer of {@link #with}, and throws as that method. */
+    /**
+     * Returns a writer for transactions that include local work: writes in the database that contains the transaction
+     * log. The work and the decision are written in one database transaction.
+     *
+     * @throws IllegalStateException if the transaction log is not in a database
+     */
     public <T> DecisionWriter<T> writerWith(LocalWork<T> work) {
         return DecisionWriter.with(work, runtime);
     }
@@ -201,30 +195,18 @@ public final class CoordinatorEngine implements AutoCloseable {
     }
 
     /** Returns the outcome of a transaction that was already decided when the caller ran it again. */
-    public static <T> Outcome<T> answer(TxnStatus decided, T value) {
+    private static <T> Outcome<T> answer(TxnStatus decided, T value) {
         return decided.state().isCommit()
                 ? new Outcome.Committed<>(decided.gid(), value)
                 : new Outcome.Aborted<>(decided.gid(), decided.reason());
     }
 
-    /** As {@link #answer(TxnStatus, Object)}, but loads the stored value of a commit if the caller has asked for that. */
+    /** Returns the outcome of a decided transaction. Loads the stored value of a commit if the caller has asked for it. */
     public <T> Outcome<T> answer(TxnStatus decided, TxnStart start, RunValue<T> value) {
         return value.stored() != null && decided.state().isCommit()
                 ? new Phase2Wait(decided.gid(), start, runtime)
                         .forStoredValue(decided.state().isFinished(), value.stored())
                 : answer(decided, value.ofBody());
-    }
-
-    /**
-     * Returns a runner for transactions that include local work: writes in the database that contains the transaction
-     * log. The work and the decision are written in one database transaction.
-     *
-     * @throws IllegalStateException if the transaction log is not in a database
-     */
-    public <T> Runner<T> with(LocalWork<T> work) {
-        DecisionWriter<T> writer = writerWith(work);
-        return (gid, start, branches, value) ->
-                begin(gid, start, branches, writer).decide(new RunValue<>(value, null));
     }
 
     /** Locates the log now, so that the first transactions can use {@link #logFor}. A failure only delays that. */
@@ -242,18 +224,6 @@ public final class CoordinatorEngine implements AutoCloseable {
     /** Returns a writer for one transaction, whose branch beside that log commits with the decision. */
     public <T> DecisionWriter<T> writerIn(DecidingBranch deciding, LocatedLog located) {
         return new LastResourceCommit<>(deciding, located, runtime);
-    }
-
-    /** Runs transactions like {@link CoordinatorEngine#run}, but writes the decision in another way. */
-    @FunctionalInterface
-    public interface Runner<T> {
-        /**
-         * Asks the branches for their votes, decides, and returns the outcome.
-         *
-         * @throws InterruptedException if the thread is interrupted before the decision; the transaction is then
-         *     aborted
-         */
-        Outcome<T> run(String gid, TxnStart start, List<TxnBranch> branches, T value) throws InterruptedException;
     }
 
     /** Returns how a transaction was decided; empty if it is undecided. Changes nothing. */

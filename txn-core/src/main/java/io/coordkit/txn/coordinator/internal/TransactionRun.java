@@ -3,12 +3,10 @@ package io.coordkit.txn.coordinator.internal;
 import io.coordkit.internal.logging.LogContext;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.AbortCode;
-import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TryFailedException;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.core.internal.OpenRun;
 import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
@@ -27,9 +25,10 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One run of a transaction, from its first try to its outcome. A failure only leads to a proposal. No branch is
- * cancelled before the log has answered, because an earlier run may have committed the same gid. Not thread-safe.
+ * cancelled before the log has answered, because an earlier run may have committed the same gid. The run must be
+ * finished. Only {@link #abort} is thread-safe.
  */
-public final class TransactionRun implements OpenRun {
+public final class TransactionRun {
     private final TransactionRunner runner;
     private final CoordinatorRuntime runtime;
     private final TxnStart began;
@@ -59,7 +58,15 @@ public final class TransactionRun implements OpenRun {
         wait.coordinatorCloses();
     }
 
-    @Override
+    /**
+     * Runs the try of a branch, and waits for the vote. An interrupt ends the wait, and the thread stays interrupted.
+     *
+     * @param branches all branches so far. The last one is tried
+     * @param withResult whether the participant must return a result
+     * @param isSameRequest whether other bytes, which an earlier run has committed, stand for the request of this call
+     * @return the result, if one was asked for
+     * @throws io.coordkit.txn.TryFailedException if there is no yes. The run then proposes an abort at its end
+     */
     public Optional<Payload> call(List<TxnBranch> branches, boolean withResult, Predicate<Payload> isSameRequest) {
         abortIfTooLarge(branches);
         phase.ended().ifPresent(this::fail);
@@ -119,19 +126,16 @@ public final class TransactionRun implements OpenRun {
         return phase.abort(AbortCause.of(AbortCode.INTERRUPTED), "interrupted while the branches were tried");
     }
 
-    @Override
+    /** Makes the run propose an abort at its end. If there is an earlier cause, that one stays. */
     public void abort(AbortCause cause, String reason) {
         phase.abort(cause, reason);
     }
 
-    @Override
-    public <T> Outcome<T> end(List<TxnBranch> branches, T value, @Nullable LocalWork<T> work)
-            throws InterruptedException {
-        DecisionWriter<T> writer = work == null ? DecisionWriter.inLog(runtime) : DecisionWriter.with(work, runtime);
-        return finish(branches, new RunValue<>(value, null), writer);
-    }
-
-    /** As {@link #end}, with any source of the value and any writer. */
+    /**
+     * Tries the remaining branches in parallel, unless the run must abort. Then decides, and returns the outcome.
+     *
+     * @param branches all branches, including those that are tried already
+     */
     public <T> Outcome<T> finish(List<TxnBranch> branches, RunValue<T> value, DecisionWriter<T> writer)
             throws InterruptedException {
         try {

@@ -21,19 +21,14 @@ public record TxnTerms(
         List<Operation> rounds,
         PrepareOrder order,
         Predicate<TxnBranch> isAwaited) {
-    /** A timeout of 10 s, no wait after the decision, and one round of calls. */
-    public static final TxnTerms DEFAULTS = new TxnTerms(Duration.ofSeconds(10), Duration.ZERO, List.of(Operation.TRY));
+    /** A timeout of 10 s, no wait after the decision, and one round of parallel calls. */
+    public static final TxnTerms DEFAULTS = new TxnTerms(Duration.ofSeconds(10), Duration.ZERO, List.of(Operation.TRY), PrepareOrder.NONE, branch -> false);
 
     private static final Duration MIN = Duration.ofMillis(1);
     private static final Duration MAX = Duration.ofHours(1);
 
     public TxnTerms {
         rounds = List.copyOf(rounds);
-    }
-
-    /** Options with which all branches are called in parallel. */
-    public TxnTerms(Duration timeout, Duration phase2Timeout, List<Operation> rounds) {
-        this(timeout, phase2Timeout, rounds, PrepareOrder.NONE, branch -> false);
     }
 
     /** The same options with another order of the calls. */
