@@ -112,8 +112,8 @@ public final class Saga<I> {
                 step,
                 "cannot be the pivot, because an earlier step cannot be undone. Add it with then(...)");
         require(
-                !(step.code() instanceof StepCode.Outside<?, ?> outside)
-                        || outside.guarantee().isAnswerRepeated(),
+                !(step.code() instanceof StepCode.External<?, ?> external)
+                        || external.guarantee().isAnswerRepeated(),
                 step,
                 "cannot be the pivot, because a late call could succeed after its refusal. A pivot needs a service"
                         + " with KeyGuarantee.repeatsAnswers");

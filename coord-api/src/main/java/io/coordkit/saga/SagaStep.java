@@ -114,7 +114,7 @@ public final class SagaStep<I, R> {
             Codec<R> result,
             Action<Outside, I, R> action,
             Compensation<Outside, I, R> compensation) {
-        return new SagaStep<>(name, result, new StepCode.Outside<>(guarantee, action, compensation));
+        return new SagaStep<>(name, result, new StepCode.External<>(guarantee, action, compensation));
     }
 
     /**
@@ -122,21 +122,21 @@ public final class SagaStep<I, R> {
      */
     public static <I, R> SagaStep<I, R> outside(
             String name, KeyGuarantee guarantee, Codec<R> result, Action<Outside, I, R> action) {
-        return new SagaStep<>(name, result, new StepCode.Outside<>(guarantee, action, null));
+        return new SagaStep<>(name, result, new StepCode.External<>(guarantee, action, null));
     }
 
     /** Returns a call to an external service with a compensation, and without a result. */
     public static <I> SagaStep<I, Void> outside(
             String name, KeyGuarantee guarantee, Work<Outside, I> action, Work<Outside, I> compensation) {
         return new SagaStep<>(
-                name, null, new StepCode.Outside<>(guarantee, asAction(action), asCompensation(compensation)));
+                name, null, new StepCode.External<>(guarantee, asAction(action), asCompensation(compensation)));
     }
 
     /**
      * Returns a step that calls an external service and has no result. It has no compensation, so it cannot be undone.
      */
     public static <I> SagaStep<I, Void> outside(String name, KeyGuarantee guarantee, Work<Outside, I> action) {
-        return new SagaStep<>(name, null, new StepCode.Outside<>(guarantee, asAction(action), null));
+        return new SagaStep<>(name, null, new StepCode.External<>(guarantee, asAction(action), null));
     }
 
     /**

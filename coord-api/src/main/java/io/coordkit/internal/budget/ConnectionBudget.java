@@ -191,7 +191,7 @@ public final class ConnectionBudget {
         long now = System.nanoTime();
         return !permit.share.isOpaque
                 && pool != null
-                && pool.hasSpareForSteps()
+                && pool.hasReservedForSteps()
                 && running.stream().allMatch(each -> !each.isHolding || (each.isStalled(now) && !each.isBeyondLimit));
     }
 

@@ -9,7 +9,7 @@ public interface PoolLoad {
     int kept();
 
     /** Whether one of them is for the application's code. */
-    boolean hasSpareForSteps();
+    boolean hasReservedForSteps();
 
     /** The number of borrowed connections, with the reserved ones; 0 if that is unknown. */
     int inUse();

@@ -94,7 +94,7 @@ public interface ApplicationFramework {
      *
      * @param otherThread runs its argument, and waits for it for a limited time
      */
-    default <T> T awaitOwnWrites(Supplier<T> localWork, Function<Supplier<T>, T> otherThread) {
+    default <T> T awaitLocalWork(Supplier<T> localWork, Function<Supplier<T>, T> otherThread) {
         return otherThread.apply(localWork);
     }
 

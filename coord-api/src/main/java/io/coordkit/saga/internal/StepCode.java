@@ -37,7 +37,7 @@ public sealed interface StepCode<I, R> {
         }
     }
 
-    record Outside<I, R>(
+    record External<I, R>(
             KeyGuarantee guarantee,
             Action<SagaContext.Outside, I, R> action,
             @Nullable Compensation<SagaContext.Outside, I, R> undo)

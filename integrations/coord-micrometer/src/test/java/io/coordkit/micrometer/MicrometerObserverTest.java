@@ -1,6 +1,5 @@
 package io.coordkit.micrometer;
 
-import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.config.Settings;
@@ -9,7 +8,9 @@ import io.coordkit.lock.LockClient;
 import io.coordkit.lock.Locks;
 import io.coordkit.lock.Mutex;
 import io.coordkit.observe.CoordEvent;
+import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.core.FileTxnLog;
@@ -127,8 +128,10 @@ class MicrometerObserverTest {
                                                 : new BranchReply.Done()))
                         .open()) {
             for (String gid : new String[] {"sold", "refused"}) {
-                Outcome<String> outcome =
-                        tcc.begin(gid).timeout(LONG).awaitPhase2(LONG).run(tx -> tx.enlist(raw("stock"), new byte[0]));
+                Outcome<String> outcome = tcc.begin(gid)
+                        .timeout(LONG)
+                        .awaitPhase2(LONG)
+                        .run(tx -> tx.enlist(ParticipantType.of("stock", Codec.bytes()), new byte[0]));
                 assertThat(outcome.gid()).isEqualTo(gid);
             }
         }

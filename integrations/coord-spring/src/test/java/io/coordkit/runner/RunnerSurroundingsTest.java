@@ -1,6 +1,5 @@
 package io.coordkit.runner;
 
-import static io.coordkit.testkit.internal.RawType.raw;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -14,6 +13,7 @@ import io.coordkit.sql.SqlErrors;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.CoordkitServers;
 import io.coordkit.txn.Codec;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.grpc.Access;
 import io.coordkit.txn.grpc.GrpcParticipants;
@@ -427,7 +427,7 @@ class RunnerSurroundingsTest {
                                 .tcc()
                                 .begin("leaves")
                                 .timeout(Shop.MAX_WAIT)
-                                .run(tx -> tx.enlist(raw("stock"), Codec.text().write("leaves")))))
+                                .run(tx -> tx.enlist(ParticipantType.of("stock", Codec.text()), "leaves"))))
                         .isNull());
 
         assertThat(failure)
@@ -519,8 +519,7 @@ class RunnerSurroundingsTest {
                                     .tcc()
                                     .begin(local.id())
                                     .timeout(Shop.MAX_WAIT)
-                                    .run(tx ->
-                                            tx.enlist(raw("stock"), Codec.text().write(local.id())))
+                                    .run(tx -> tx.enlist(ParticipantType.of("stock", Codec.text()), local.id()))
                                     .orElseThrow();
                             local.assertEffects(1);
                         })));

@@ -27,7 +27,7 @@ class PackageCirclesTest {
             config.internal -> config internal
             internal -> config config.internal sql
             internal.sql -> sql
-            lock -> config config.internal internal lock.internal.engine lock.spi
+            lock -> config config.internal lock.internal.engine lock.spi
             lock.internal -> lock
             lock.internal.engine -> config.internal lock lock.internal lock.spi
             lock.spi -> config lock lock.internal

@@ -1,6 +1,5 @@
 package outside;
 
-import io.coordkit.txn.ParticipantType;
 import io.coordkit.ConfigurationException;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
@@ -9,6 +8,7 @@ import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.grpc.Access;
 import io.coordkit.txn.grpc.GrpcParticipants;
 import io.coordkit.txn.spi.BranchEndpoint;

@@ -78,7 +78,7 @@ final class StepAttempt<I> {
         if (row.isReported()) {
             return engine.store(checkReported(step));
         }
-        if (step.code() instanceof StepCode.Outside<?, ?> outside && isForgotten(outside.guarantee())) {
+        if (step.code() instanceof StepCode.External<?, ?> external && isForgotten(external.guarantee())) {
             return engine.store(new StuckCall(row).keyForgotten());
         }
         long began = System.nanoTime();
@@ -156,8 +156,8 @@ final class StepAttempt<I> {
             })));
         }
         return engine.store(
-                step.code() instanceof StepCode.Outside<J, R> outside
-                        ? inHook(() -> outside(step, outside))
+                step.code() instanceof StepCode.External<J, R> external
+                        ? inHook(() -> outside(step, external))
                         : remote((StepCode.Remote<J, ?, R>) step.code()));
     }
 
@@ -185,7 +185,7 @@ final class StepAttempt<I> {
         return new SagaChange(row).undone();
     }
 
-    private <J, R> SagaChange outside(SagaStep<J, R> step, StepCode.Outside<J, R> code) throws Exception {
+    private <J, R> SagaChange outside(SagaStep<J, R> step, StepCode.External<J, R> code) throws Exception {
         // Without an answer, only the retried action tells whether there is something to undo.
         isCompensation &= row.stepNo < row.done || !code.guarantee().isAnswerRepeated();
         StepScope.WithKey scope = new StepScope.WithKey(stored, isCompensation);
@@ -199,7 +199,7 @@ final class StepAttempt<I> {
 
     /** The call has taken effect even if its result cannot be stored. An aborted saga then undoes it at once. */
     @SuppressWarnings("NullAway") // The compensation gets whatever the action has returned.
-    private <J, R> SagaChange actedExternally(SagaStep<J, R> step, StepCode.Outside<J, R> code, @Nullable R result)
+    private <J, R> SagaChange actedExternally(SagaStep<J, R> step, StepCode.External<J, R> code, @Nullable R result)
             throws Exception {
         success = new LateSuccess(row, false);
         try {
@@ -279,8 +279,8 @@ final class StepAttempt<I> {
                 && row.current().kind() != StepList.Kind.REMOTE) {
             return refused(
                     refusal.toReply(),
-                    step.code() instanceof StepCode.Outside<?, ?> outside
-                            && !outside.guarantee().isAnswerRepeated());
+                    step.code() instanceof StepCode.External<?, ?> external
+                            && !external.guarantee().isAnswerRepeated());
         }
         outcome = "failed";
         if (engine.gate.hasExpiredWork()) { // the close has probably caused the failure, so it counts no attempt

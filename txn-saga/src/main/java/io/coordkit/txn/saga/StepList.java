@@ -82,7 +82,7 @@ record StepList(List<Entry> entries) {
                         role,
                         remote.participant().name()));
             } else {
-                Kind kind = step.code() instanceof StepCode.Outside ? Kind.OUTSIDE : Kind.LOCAL;
+                Kind kind = step.code() instanceof StepCode.External ? Kind.OUTSIDE : Kind.LOCAL;
                 entries.add(new Entry(step.name(), kind, waiting(step.code()), role, ""));
             }
         }

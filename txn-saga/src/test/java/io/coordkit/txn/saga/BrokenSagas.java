@@ -200,7 +200,7 @@ final class BrokenSagas {
     }
 
     private <I, R> SagaStep<I, ?> change(SagaStep<I, R> step) {
-        if (!(step.code() instanceof StepCode.Outside<I, R> code)) {
+        if (!(step.code() instanceof StepCode.External<I, R> code)) {
             return changeWait(step);
         }
         SagaStep.Compensation<SagaContext.Outside, I, R> undo = Objects.requireNonNull(code.undo());

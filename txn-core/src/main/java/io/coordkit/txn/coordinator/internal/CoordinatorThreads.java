@@ -98,7 +98,7 @@ public final class CoordinatorThreads {
      * adds {@code more} to the maximum wait.
      */
     <T> T askLocally(Supplier<T> question, Duration more) {
-        return framework.awaitOwnWrites(question, watched -> {
+        return framework.awaitLocalWork(question, watched -> {
             WorkGate.Pass pass = localWork.enter();
             return ask(workThreads, () -> pass.run(watched::get), logTimeout.plus(more));
         });

@@ -22,7 +22,8 @@ public record TxnTerms(
         PrepareOrder order,
         Predicate<TxnBranch> isAwaited) {
     /** A timeout of 10 s, no wait after the decision, and one round of parallel calls. */
-    public static final TxnTerms DEFAULTS = new TxnTerms(Duration.ofSeconds(10), Duration.ZERO, List.of(Operation.TRY), PrepareOrder.NONE, branch -> false);
+    public static final TxnTerms DEFAULTS = new TxnTerms(
+            Duration.ofSeconds(10), Duration.ZERO, List.of(Operation.TRY), PrepareOrder.NONE, branch -> false);
 
     private static final Duration MIN = Duration.ofMillis(1);
     private static final Duration MAX = Duration.ofHours(1);

@@ -91,7 +91,7 @@ public final class PoolAccount implements PoolLoad {
     }
 
     @Override
-    public boolean hasSpareForSteps() {
+    public boolean hasReservedForSteps() {
         return !hasHookedSteps && ReservedConnections.uses(pool).anyMatch(ConnectionUse.USER_CODE::equals);
     }
 

@@ -77,7 +77,7 @@ public class SpringFramework implements ApplicationFramework {
     }
 
     @Override
-    public <T> T awaitOwnWrites(Supplier<T> localWork, Function<Supplier<T>, T> otherThread) {
+    public <T> T awaitLocalWork(Supplier<T> localWork, Function<Supplier<T>, T> otherThread) {
         return hasJdbc && OuterTransactions.HAS_HIBERNATE
                 ? WaitingCaller.await(localWork, otherThread)
                 : otherThread.apply(localWork);

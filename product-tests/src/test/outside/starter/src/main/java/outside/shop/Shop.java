@@ -1,10 +1,10 @@
 package outside.shop;
 
-import io.coordkit.txn.Codec;
-import io.coordkit.txn.ParticipantType;
 import io.coordkit.id.IdGenerator;
 import io.coordkit.lock.Hold;
 import io.coordkit.spring.Locked;
+import io.coordkit.txn.Codec;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Tcc;
 import io.grpc.Channel;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
@@ -44,7 +44,8 @@ public class Shop {
 
         @Locked("sku:#{#sku}")
         public String sell(String sku, Hold hold) throws InterruptedException {
-            var outcome = tcc.begin("order-" + ids.next()).run(tx -> tx.enlist(ParticipantType.of("stock", Codec.text()), sku));
+            var outcome = tcc.begin("order-" + ids.next())
+                    .run(tx -> tx.enlist(ParticipantType.of("stock", Codec.text()), sku));
             return outcome + " held with token " + hold.token();
         }
     }

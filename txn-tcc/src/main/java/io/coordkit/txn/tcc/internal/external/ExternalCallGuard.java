@@ -218,7 +218,7 @@ public final class ExternalCallGuard {
 
     private void write(Statements sql, BranchCall call, ExternalCallRow row, State state) throws SQLException {
         rows.write(sql, row.withStoredLog(call), state);
-        if (row.notes().mustBeRead()) { // restores the stored state that says so
+        if (row.notes().mustBeRead()) { // the write above has replaced the state that marks such notes
             notes.store(sql, BranchKey.of(call), state, row.notes());
         }
     }
