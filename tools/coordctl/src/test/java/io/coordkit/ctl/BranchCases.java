@@ -97,7 +97,8 @@ abstract class BranchCases {
             return participant.call(call);
         });
         opened.addLast(participant::close);
-        var unused = kit.tcc().begin("order").timeout(LONG).run(tx -> tx.enlist("card", new byte[] {'a'}));
+        var unused =
+                kit.tcc().begin("order").timeout(LONG).run(tx -> tx.enlist(TxnShop.type("card"), new byte[] {'a'}));
         await("the mark", () -> !kit.tcc().admin().needingAttention(1).isEmpty());
         return kit;
     }

@@ -116,7 +116,7 @@ class InDoubtCommandTest {
                     try (Statement statement = tx.connection("orders").createStatement()) {
                         statement.execute("INSERT INTO item VALUES (1)");
                     }
-                    return tx.enlist("slow", new byte[1]);
+                    return tx.enlist(TxnShop.type("slow"), new byte[1]);
                 }));
         new Thread(run).start();
         return run;

@@ -85,7 +85,7 @@ class InDoubtEndCommandTest {
                 .awaitPhase2(LONG)
                 .run(tx -> {
                     XaDatabase.jdbi(tx, "orders").useHandle(sql -> sql.execute("INSERT INTO item VALUES (?)", gid));
-                    return tx.enlist("slow", new byte[1]);
+                    return tx.enlist(TxnShop.type("slow"), new byte[1]);
                 }));
         new Thread(run).start();
         return run;

@@ -6,6 +6,7 @@ import com.mysql.cj.jdbc.MysqlXADataSource;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
 import io.coordkit.lock.Hold;
+import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.sql.DatabaseKind;
 import io.coordkit.testkit.server.CoordkitServers;
 import io.coordkit.testkit.server.H2Databases;
@@ -16,7 +17,6 @@ import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.OutsideCall;
-import io.coordkit.txn.tcc.OutsideGuarantee;
 import io.coordkit.txn.tcc.OutsideSteps;
 import io.coordkit.txn.tcc.TccSteps;
 import io.coordkit.txn.twophase.XaDatabase;
@@ -113,7 +113,7 @@ class SchemaCommandTest {
                 .asksNobody()
                 .open()
                 .close();
-        GuardedParticipant.outside(source, type, new NoSteps(), OutsideGuarantee.repeatsAnswers(Duration.ofDays(1)))
+        GuardedParticipant.outside(source, type, new NoSteps(), KeyGuarantee.repeatsAnswers(Duration.ofDays(1)))
                 .schema(database.name())
                 .asksNobody()
                 .open()

@@ -13,13 +13,13 @@ import io.coordkit.console.internal.section.LiveParts;
 import io.coordkit.console.internal.section.Section;
 import io.coordkit.console.internal.section.SectionQuery;
 import io.coordkit.ctl.TxnShop.Store;
+import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.testkit.txn.PaymentService;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.GuardedParticipantBuilder;
-import io.coordkit.txn.tcc.OutsideGuarantee;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,8 +58,7 @@ class StuckBranchesTest extends BranchCases {
     }
 
     private GuardedParticipantBuilder<String> outside(DataSource database) {
-        return GuardedParticipant.outside(
-                database, TYPE, provider, OutsideGuarantee.repeatsAnswers(Duration.ofDays(1)));
+        return GuardedParticipant.outside(database, TYPE, provider, KeyGuarantee.repeatsAnswers(Duration.ofDays(1)));
     }
 
     private Coordkit outage(Operation failing) throws InterruptedException {

@@ -68,7 +68,7 @@ class StuckPreparedBranchesTest {
                                 .run(tx -> {
                                     XaDatabase.jdbi(tx, "orders")
                                             .useHandle(sql -> sql.execute("INSERT INTO item VALUES (?)", gid));
-                                    return tx.enlist("slow", new byte[1]);
+                                    return tx.enlist(TxnShop.type("slow"), new byte[1]);
                                 })))
                         .start();
             }
@@ -170,7 +170,7 @@ class StuckPreparedBranchesTest {
         kit.twoPhase()
                 .begin(gid)
                 .timeout(LONG)
-                .run(tx -> tx.enlist(participant, new byte[] {'a'}))
+                .run(tx -> tx.enlist(TxnShop.type(participant), new byte[] {'a'}))
                 .orElseThrow();
         await("the mark", () -> !kit.twoPhase().admin().needingAttention(1).isEmpty());
         return shop.origin.join();

@@ -11,13 +11,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.coordkit.Coordkit;
 import io.coordkit.ctl.TxnShop.Store;
 import io.coordkit.txn.Codec;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.GuardedParticipantBuilder;
-import io.coordkit.txn.tcc.TccParticipant;
+import io.coordkit.txn.tcc.TccSteps;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -74,14 +75,19 @@ class StuckReservationsTest extends BranchCases {
 
     /** Until the repair, one step calls the procedure {@code audit} between its halves. It fails if there is none. */
     private GuardedParticipantBuilder<String> participant(Operation failing) {
-        TccParticipant.Step<String> step = (db, call, order) -> {
-            db.execute(take(call.operation()));
-            if (call.operation() == failing && !isRepaired) {
-                db.execute("CALL audit()");
+        TccSteps.End<String, Void> work = (step, order, none) -> {
+            Operation operation = step.call().operation();
+            step.handle().execute(take(operation));
+            if (operation == failing && !isRepaired) {
+                step.handle().execute("CALL audit()");
             }
-            db.execute(put(call.operation()));
+            step.handle().execute(put(operation));
         };
-        return GuardedParticipant.on(pool, TccParticipant.of(step, step, step), Codec.text());
+        TccSteps.Try<String, Void> reserve = (step, order) -> {
+            work.run(step, order, null);
+            return null;
+        };
+        return GuardedParticipant.on(pool, ParticipantType.of("card", Codec.text()), TccSteps.of(reserve, work, work));
     }
 
     @Test
@@ -261,7 +267,8 @@ class StuckReservationsTest extends BranchCases {
                         call.operation() == TRY
                                 ? new BranchReply.Done()
                                 : new BranchReply.Refused(code, "rolled back")));
-        var unused = kit.twoPhase().begin("order").timeout(LONG).run(tx -> tx.enlist("card", new byte[1]));
+        var unused =
+                kit.twoPhase().begin("order").timeout(LONG).run(tx -> tx.enlist(TxnShop.type("card"), new byte[1]));
         await("the mark", () -> !kit.twoPhase().admin().needingAttention(1).isEmpty());
         assertThat(ctl("txn ls --state attention").out()).contains("order");
 

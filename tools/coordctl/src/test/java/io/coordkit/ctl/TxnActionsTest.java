@@ -134,7 +134,7 @@ class TxnActionsTest {
                         assertThat(inOneLog.expect(ExitCode.NOT_FOUND).err()).contains("must see all logs");
                         shop.ctl("txn", "force", "order-1", "--abort", "--reason=it hangs", "--operator=ann")
                                 .expect(ExitCode.DONE);
-                        return tx.enlist("stock", new byte[1]);
+                        return tx.enlist(TxnShop.type("stock"), new byte[1]);
                     });
             assertThat(outcome).isEqualTo(new Outcome.Aborted<>("order-1", "forced: ann: it hangs"));
             await("the cancel", () -> shop.done.contains("CANCEL order-1 stock"));

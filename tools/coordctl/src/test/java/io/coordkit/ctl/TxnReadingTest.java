@@ -155,7 +155,10 @@ class TxnReadingTest {
         shop.set("two-phase.lease", "PT1M");
         try (Coordkit kit = shop.start()) {
             shop.stuck(kit, "order-1", "stock");
-            var unused = kit.twoPhase().begin("move-1").timeout(TxnShop.LONG).run(tx -> tx.enlist("bank", new byte[1]));
+            var unused = kit.twoPhase()
+                    .begin("move-1")
+                    .timeout(TxnShop.LONG)
+                    .run(tx -> tx.enlist(TxnShop.type("bank"), new byte[1]));
             assertThat(gids("")).containsExactly("order-1", "move-1");
             assertThat(gids("--log tcc")).hasSize(isShared ? 2 : 1);
             shop.down.clear();

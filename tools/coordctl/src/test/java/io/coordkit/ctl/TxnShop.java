@@ -6,7 +6,9 @@ import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.Servers;
+import io.coordkit.txn.Codec;
 import io.coordkit.txn.LogUnavailableException;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.TxnService;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
@@ -139,8 +141,8 @@ final class TxnShop implements BranchEndpoint {
             try {
                 var unused = kit.tcc().begin(gid).timeout(LONG).run(tx -> {
                     boolean isStockLast = down.contains("stock");
-                    tx.enlist(isStockLast ? "bank" : "stock", PAYLOAD.getBytes(UTF_8));
-                    return tx.enlist(isStockLast ? "stock" : "bank", PAYLOAD.getBytes(UTF_8));
+                    tx.enlist(type(isStockLast ? "bank" : "stock"), PAYLOAD.getBytes(UTF_8));
+                    return tx.enlist(type(isStockLast ? "stock" : "bank"), PAYLOAD.getBytes(UTF_8));
                 });
                 return true;
             } catch (LogUnavailableException e) {
@@ -187,5 +189,10 @@ final class TxnShop implements BranchEndpoint {
                 .results()
                 .map(match -> match.group(1))
                 .toList();
+    }
+
+    /** Returns the type of a participant that takes any bytes. */
+    static ParticipantType<byte[], Void> type(String name) {
+        return ParticipantType.of(name, Codec.bytes());
     }
 }
