@@ -103,14 +103,20 @@ class KafkaSettingsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"UTF-8", "UTF-16LE", "UTF-16BE"})
-    void firstLineOfAFile_countsAfterAByteOrderMark(Charset charset, @TempDir Path folder) throws IOException {
+    @CsvSource({
+        "UTF-8, '\uFEFF', linger.ms",
+        "UTF-16LE, '\uFEFF', is not UTF-8",
+        "UTF-16BE, '', is not UTF-8",
+        "ISO-8859-1, ü, is not UTF-8"
+    })
+    void firstLineOfAFile_countsAfterAByteOrderMark_andOtherEncodingsAreRejected(
+            Charset charset, String start, String reason, @TempDir Path folder) throws IOException {
         Path file =
-                Files.writeString(folder.resolve("my producer"), "\uFEFFlinger.ms = soon\r\nacks = -1 \r\n", charset);
+                Files.writeString(folder.resolve("my producer"), start + "linger.ms = soon\r\nacks = -1 \r\n", charset);
         assertThatThrownBy(() -> open(
                         "kafka://127.0.0.1:9092/orders?config=" + file.toUri().getRawPath()))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("linger.ms");
+                .hasMessageContaining(reason);
     }
 
     @ParameterizedTest

@@ -2,14 +2,17 @@ package io.coordkit.kafka.internal;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
-import io.coordkit.config.internal.ConfigText;
+import io.coordkit.config.internal.Utf8File;
 import io.coordkit.outbox.spi.DestinationProvider;
+import java.io.IOException;
+import java.io.StringReader;
 import java.net.URI;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Properties;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -60,8 +63,7 @@ public final class KafkaDestinationProvider implements DestinationProvider {
             config.putAll(ProducerSettings.copyForOutbox(settings.context().service().kafkaProducer, "-" + topic));
         }
         if (address.group("file") != null) {
-            Path file = Path.of(address.group("file"));
-            config.putAll(ConfigText.properties(file, ConfigText.read(file)));
+            load(Path.of(address.group("file"))).forEach((key, value) -> config.put(key.toString(), value));
         }
         if (brokers != null) {
             config.put(ProducerConfig.BOOTSTRAP_SERVERS_CONFIG, brokers);
@@ -72,6 +74,17 @@ public final class KafkaDestinationProvider implements DestinationProvider {
                             + " If it has several, mark one as @Primary");
         }
         return config;
+    }
+
+    private static Properties load(Path file) {
+        Properties properties = new Properties();
+        try {
+            properties.load(new StringReader(Utf8File.read(file)));
+        } catch (IOException | IllegalArgumentException e) {
+            throw new ConfigurationException(
+                    file + " has a malformed Unicode escape. Write each backslash in a value twice", e);
+        }
+        return properties;
     }
 
     @Override

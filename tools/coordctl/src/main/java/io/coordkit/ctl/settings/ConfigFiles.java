@@ -1,59 +1,49 @@
 package io.coordkit.ctl.settings;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.ctl.settings.ConfigLocations.Candidate;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
+import org.springframework.boot.cloud.CloudPlatform;
+import org.springframework.boot.context.config.ConfigData;
+import org.springframework.boot.context.config.ConfigDataLocation;
+import org.springframework.boot.context.config.ConfigDataLocationResolverContext;
+import org.springframework.boot.context.config.Profiles;
 
 /**
- * Collects the documents that apply, in the order of Spring Boot. A first pass without profiles finds the active
- * profiles. The second pass adds their documents, and files such as {@code application-prod.yml}.
- * {@code SpringLoaderTest} compares the results with those of Spring Boot's own loader.
+ * Collects the documents that apply. Spring Boot's loader follows the imports, chooses the profiles and orders the
+ * documents. This class tells it where to start, and rejects a result that depends on something coordctl cannot know.
  */
 final class ConfigFiles {
     private static final String IMPORT = "spring.config.import";
     private static final String LOCATION = "spring.config.location";
-    private static final String NAME = "spring.config.name";
+    private static final String ADDITIONAL = "spring.config.additional-location";
+    private static final String PLATFORM = "spring.main.cloud-platform";
 
-    private final List<ConfigSource> overrides;
+    /** The location that stands for {@link #start}, because a location cannot express every name of a file. */
+    private static final String START = "coordctl:start";
+
+    private final ConfigSources given;
     private final Set<String> ignored;
     private final ConfigLocations locations;
-    private final List<Node> roots = new ArrayList<>();
-    private final Set<Path> loaded = new HashSet<>();
-    private final Set<String> profiles = new LinkedHashSet<>();
+    private final Set<SettingFile> loaded = new HashSet<>();
 
-    /** A document, or a root without values. What it imports wins over it. In all lists of nodes, the first one wins. */
-    private static final class Node {
-        final ConfigSource source;
-        final List<Node> ofFirstPass = new ArrayList<>();
-        final List<Node> ofSecondPass = new ArrayList<>();
-        Supplier<List<Candidate>> imports = List::of;
-        boolean isOfProfile;
+    /** All that were read, whether they apply or not. */
+    private final List<ConfigSource> documents = new ArrayList<>();
 
-        Node(ConfigSource source) {
-            this.source = source;
-        }
-
-        Stream<Node> all() {
-            return Stream.concat(
-                    Stream.concat(ofSecondPass.stream(), ofFirstPass.stream()).flatMap(Node::all), Stream.of(this));
-        }
-    }
+    private List<Path> start;
 
     private ConfigFiles(List<Path> files, List<ConfigSource> overrides, Set<String> ignored) {
-        this.overrides = overrides;
+        this.given = new ConfigSources(overrides, List.of());
         this.ignored = ignored;
-        List<String> names = sources().list(NAME);
+        List<String> names = given.list("spring.config.name");
         this.locations = new ConfigLocations(files, names.isEmpty() ? List.of("application") : names, ignored);
+        this.start = files;
     }
 
     /**
@@ -64,152 +54,111 @@ final class ConfigFiles {
      */
     static ConfigSources load(
             List<Path> files, List<ConfigSource> overrides, Set<String> ignored, boolean looksAround) {
-        ConfigFiles loader = new ConfigFiles(files, overrides, ignored);
-        ConfigSources given = loader.sources();
-        loader.roots.add(root(() -> given.list(IMPORT).stream()
-                .flatMap(group -> loader.locations.find(group, null, loader.profiles).stream())
-                .toList()));
-        for (String key : List.of("spring.config.additional-location", LOCATION)) {
-            int first = loader.roots.size();
-            for (String group : given.list(key)) {
-                loader.roots.add(first, root(() -> loader.locations.find(group, null, loader.profiles)));
+        return new ConfigFiles(files, overrides, ignored).load(looksAround);
+    }
+
+    private ConfigSources load(boolean looksAround) {
+        List<String> chosen = givenLocations(LOCATION);
+        Map<String, String> forced = Map.of(
+                IMPORT, String.join(",", givenLocations(IMPORT)),
+                ADDITIONAL, String.join(",", givenLocations(ADDITIONAL)),
+                LOCATION, chosen.isEmpty() ? START : START + "," + String.join(",", chosen));
+        SpringLoader spring = SpringLoader.run(this, forced, given.all());
+        List<String> profiles = spring.profiles();
+        List<ConfigSource> files = new ArrayList<>(filesOf(spring, given));
+        ConfigSources named = withOverrides(files, profiles);
+        ProfileChecks.requireCertain(named);
+        ProfileChecks.refuseMisspelt(profiles, documents, loaded, ignored);
+        if (looksAround && chosen.isEmpty()) {
+            for (NearbyFiles.Found file : new NearbyFiles(locations).find(profiles)) {
+                files.addAll(file.isWeaker() ? files.size() : 0, possible(file.path(), named));
             }
         }
-        loader.roots.add(root(loader::named));
-        loader.roots.forEach(loader::addImports);
-        loader.profiles.addAll(ActiveProfiles.active(loader.sources()));
-        loader.roots.forEach(loader::addImports);
-        ActiveProfiles.refuseMisspelt(
-                loader.profiles,
-                loader.roots.stream()
-                        .flatMap(Node::all)
-                        .map(node -> node.source)
-                        .toList(),
-                loader.loaded,
-                ignored);
-        if (looksAround && given.get(LOCATION).isEmpty()) {
-            new NearbyFiles(loader.locations).find(loader.profiles).forEach(loader::addPossible);
-            ActiveProfiles.active(loader.sources()); // fails if one of these files chooses other profiles
+        ConfigSources sources = withOverrides(files, profiles);
+        ProfileChecks.requireCertain(sources); // fails if a nearby file chooses other profiles
+        // Spring has resolved these placeholders without the sources that the application may have.
+        files.forEach(file ->
+                file.get(IMPORT).filter(any -> file.doubt() == null).ifPresent(text -> sources.resolve(IMPORT, text)));
+        if (sources.get(PLATFORM).isEmpty() && CloudPlatform.getActive(spring) == null) {
+            documents.forEach(ConfigFiles::refuseUnknownPlatform);
         }
-        return loader.sources();
+        return sources;
     }
 
-    private static Node root(Supplier<List<Candidate>> imports) {
-        Node root = new Node(ConfigSource.of("", Map.of()));
-        root.imports = imports;
-        return root;
-    }
-
-    private List<Candidate> named() {
-        List<Candidate> candidates = new ArrayList<>();
-        locations.named().forEach(file -> candidates.add(new Candidate(file, "", false)));
-        for (Path file : locations.named()) {
-            String stem = String.valueOf(file.getFileName()).replaceFirst("\\.[^.]*$", "");
-            ConfigLocations beside = new ConfigLocations(List.of(), List.of(stem), ignored);
-            profiles.forEach(
-                    profile -> candidates.addAll(beside.inFolder(ConfigLocations.parent(file), "-" + profile)));
-        }
-        return candidates;
-    }
-
-    private void addPossible(NearbyFiles.Found file) {
-        String name = file.candidate().path().toString();
-        if (!ignored.contains(name)) {
-            Node root = new Node(ConfigSource.of("", Map.of())
-                    .possible(new ConfigSource.Doubt(name, "name it with --config too, and the file that wins last")));
-            root.imports = () -> List.of(file.candidate());
-            roots.add(file.isWeaker() ? roots.size() : 0, root);
-            addImports(root);
-        }
-    }
-
-    private ConfigSources sources() {
-        Stream<ConfigSource> documents =
-                roots.stream().flatMap(Node::all).filter(this::applies).map(node -> node.source);
-        return new ConfigSources(Stream.concat(overrides.stream(), documents).toList(), List.copyOf(profiles));
-    }
-
-    private void addImports(Node node) {
-        if (!applies(node)) {
-            return;
-        }
-        List.copyOf(node.ofFirstPass).forEach(this::addImports);
-        List<Node> added = profiles.isEmpty() ? node.ofFirstPass : node.ofSecondPass;
-        List<Candidate> candidates = node.imports.get();
-        for (int i = candidates.size() - 1; i >= 0; i--) {
-            if (loaded.add(candidates.get(i).path().toAbsolutePath().normalize())) {
-                added.addAll(read(candidates.get(i), node.source.doubt()));
-            }
-        }
-        List<Node> own = List.copyOf(added);
-        if (!profiles.isEmpty()) {
-            node.ofSecondPass.addAll(0, takeThoseOfProfiles(node.ofFirstPass));
-        }
-        own.forEach(this::addImports);
-    }
-
-    /** The profile's variant of an imported file wins over the profile's variant of the importing file. */
-    private static List<Node> takeThoseOfProfiles(List<Node> importers) {
-        List<Node> taken = new ArrayList<>();
-        for (Node importer : importers) {
-            taken.addAll(importer.ofSecondPass.stream()
-                    .filter(node -> node.isOfProfile)
-                    .toList());
-            importer.ofSecondPass.removeAll(taken);
-        }
-        taken.forEach(node -> node.isOfProfile = false);
-        return taken;
-    }
-
-    private List<Node> read(Candidate candidate, ConfigSource.@Nullable Doubt doubt) {
-        boolean isTree = candidate.format().equals(ConfigLocations.TREE);
-        List<ConfigSource> documents = isTree
-                ? ConfigTree.read(candidate.path(), ignored)
-                : SettingFile.read(candidate.path(), candidate.format()).stream()
-                        .map(values -> ConfigSource.of(candidate.path().toString(), values))
-                        .toList();
-        List<Node> nodes = new ArrayList<>();
-        for (ConfigSource document : documents) {
-            Node node = new Node(doubt == null ? document : document.possible(doubt));
-            node.isOfProfile = candidate.isOfProfile();
-            node.imports = () -> document.get(IMPORT).stream()
-                    .map(text -> sources().resolve(IMPORT, text))
-                    .flatMap(ConfigSources::elements)
-                    .flatMap(group -> locations.find(group, isTree ? null : candidate.path(), profiles).stream())
-                    .toList();
-            nodes.add(0, node);
-        }
-        return nodes;
-    }
-
-    private boolean applies(Node node) {
-        List<String> conditions = node.source.get("spring.config.activate.on-profile").stream()
-                .flatMap(ConfigSources::elements)
+    /** Leaves out a bare {@code optional:}, on which Spring fails without a message. */
+    private List<String> givenLocations(String key) {
+        return given.list(key).stream()
+                .filter(location -> ConfigDataLocation.of(location.trim()) != null)
                 .toList();
-        return (conditions.isEmpty()
-                        || (!profiles.isEmpty()
-                                && conditions.stream().anyMatch(each -> ProfileExpression.matches(each, profiles))))
-                && node.source
-                        .get("spring.config.activate.on-cloud-platform")
-                        .map(this::isOn)
-                        .orElse(true);
     }
 
-    /** Kubernetes is the only platform that coordctl recognizes. */
-    private boolean isOn(String platform) {
-        String key = "spring.main.cloud-platform";
-        Optional<String> chosen = Stream.concat(
-                        overrides.stream(), roots.stream().flatMap(Node::all).map(node -> node.source))
-                .flatMap(source -> source.get(key).stream())
-                .findFirst();
-        ConfigSources given = new ConfigSources(overrides, List.of());
-        boolean isKubernetes = given.raw("KUBERNETES_SERVICE_HOST").isPresent();
-        if (chosen.isEmpty() && !isKubernetes && !platform.equalsIgnoreCase("kubernetes")) {
-            throw new ConfigurationException("Some settings apply only on the cloud platform '" + platform
-                    + "', which coordctl cannot recognize. Add --set " + key + "=" + platform
-                    + ", or another platform");
+    /** Returns the documents of a file that the application may have, and of its imports. */
+    private List<ConfigSource> possible(Path file, ConfigSources certain) {
+        if (ignored.contains(file.toString()) || loaded.contains(new SettingFile(file, "", null))) {
+            return List.of();
         }
-        return RelaxedKeys.uniform(platform)
-                .equals(RelaxedKeys.uniform(chosen.orElse(isKubernetes ? "kubernetes" : "none")));
+        start = List.of(file);
+        Map<String, String> forced = Map.of(
+                IMPORT,
+                "",
+                ADDITIONAL,
+                "",
+                LOCATION,
+                START,
+                ProfileChecks.ACTIVE,
+                String.join(",", certain.profiles()));
+        ConfigSource.Doubt doubt =
+                new ConfigSource.Doubt(file.toString(), "name it with --config too, and the file that wins last");
+        return filesOf(SpringLoader.run(this, forced, certain.all()), certain).stream()
+                .map(document -> document.possible(doubt))
+                .toList();
+    }
+
+    private static List<ConfigSource> filesOf(SpringLoader spring, ConfigSources before) {
+        return spring.applied().stream()
+                .filter(source -> !before.all().contains(source))
+                .toList();
+    }
+
+    private ConfigSources withOverrides(List<ConfigSource> files, List<String> profiles) {
+        return new ConfigSources(
+                Stream.concat(given.all().stream(), files.stream()).toList(), profiles);
+    }
+
+    /** Returns the files of a location, or with profiles their variants such as {@code application-prod.yml}. */
+    List<SettingFile> find(
+            ConfigDataLocationResolverContext context, ConfigDataLocation location, @Nullable Profiles profiles) {
+        if (!location.getValue().equals(START)) {
+            // Spring leaves a placeholder that it cannot resolve. An optional location would then just be missing.
+            return locations.find(given.resolve(IMPORT, location.toString()), context, profiles);
+        }
+        if (profiles == null) {
+            return start.stream().map(file -> new SettingFile(file, "", null)).toList();
+        }
+        // NearbyFiles lists the variants of its files itself.
+        return start.equals(locations.named()) ? locations.besideNamed(profiles.getAccepted()) : List.of();
+    }
+
+    ConfigData read(SettingFile file) {
+        if (!loaded.add(file)) {
+            return ConfigData.EMPTY;
+        }
+        List<ConfigSource> content = file.read(ignored);
+        documents.addAll(content);
+        ConfigData.Option[] options = file.profile() == null
+                ? new ConfigData.Option[0]
+                : new ConfigData.Option[] {ConfigData.Option.PROFILE_SPECIFIC};
+        return new ConfigData(content.stream().map(SpringLoader::adapt).toList(), options);
+    }
+
+    /** coordctl runs in the application's pod on Kubernetes, but rarely on the application's machine elsewhere. */
+    private static void refuseUnknownPlatform(ConfigSource document) {
+        document.get("spring.config.activate.on-cloud-platform")
+                .filter(platform -> !platform.equalsIgnoreCase("kubernetes"))
+                .ifPresent(platform -> {
+                    throw new ConfigurationException("Some settings apply only on the cloud platform '" + platform
+                            + "', which coordctl cannot recognize. Add --set " + PLATFORM + "=" + platform
+                            + ", or another platform");
+                });
     }
 }

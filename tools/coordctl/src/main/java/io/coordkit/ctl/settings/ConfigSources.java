@@ -1,13 +1,15 @@
 package io.coordkit.ctl.settings;
 
 import io.coordkit.ConfigurationException;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
+import org.springframework.util.PlaceholderResolutionException;
+import org.springframework.util.PropertyPlaceholderHelper;
 
 /**
  * Looks keys up, and replaces placeholders such as {@code ${NAME:default}}.
@@ -17,7 +19,8 @@ import java.util.stream.Stream;
  * @param profiles the active ones
  */
 record ConfigSources(List<ConfigSource> all, List<String> profiles) {
-    private static final int MAX_REPLACEMENTS = 200;
+    private static final int MAX_LOOKUPS = 400;
+    private static final PropertyPlaceholderHelper SPRING = new PropertyPlaceholderHelper("${", "}", ":", '\\', false);
     private static final Pattern PLACEHOLDER = Pattern.compile("\\$\\{([\\w.-]+)");
 
     /** Returns the value without placeholders; empty if it is missing or blank. */
@@ -53,9 +56,7 @@ record ConfigSources(List<ConfigSource> all, List<String> profiles) {
     List<String> files() {
         return all.stream()
                 .dropWhile(source -> !source.isEnvironment())
-                .filter(source -> !source.isShared()
-                        && source.doubt() == null
-                        && !source.name().isEmpty())
+                .filter(source -> !source.isShared() && source.doubt() == null)
                 .map(ConfigSource::name)
                 .distinct()
                 .toList();
@@ -83,52 +84,29 @@ record ConfigSources(List<ConfigSource> all, List<String> profiles) {
 
     /** @param key the key with this text, for messages */
     String resolve(String key, String text) {
-        return resolve(key, text, new AtomicInteger());
+        List<String> names = new ArrayList<>();
+        try {
+            return SPRING.replacePlaceholders(text, name -> {
+                if (name.contains(":")) { // Spring first tries the name together with its default
+                    return null;
+                }
+                names.add(name);
+                if (names.size() > MAX_LOOKUPS) {
+                    throw new ConfigurationException(key + " has more than " + MAX_LOOKUPS + " placeholders");
+                }
+                return placeholder(name).orElse(null);
+            });
+        } catch (PlaceholderResolutionException e) { // not passed on, because it quotes the value
+            String last = names.isEmpty() ? "" : names.get(names.size() - 1);
+            throw new ConfigurationException(
+                    placeholder(last).isPresent()
+                            ? "The placeholders in " + key + " refer to each other in a circle"
+                            : key + " needs ${" + last + "}, which is not set. Set the variable "
+                                    + RelaxedKeys.variable(last) + " as in the application's environment");
+        }
     }
 
-    /** @param replaced counts the replacements */
-    private String resolve(String key, String text, AtomicInteger replaced) {
-        StringBuilder result = new StringBuilder();
-        int done = 0;
-        for (int start = text.indexOf("${"); start >= 0; start = text.indexOf("${", done)) {
-            int end = outside(text, start + 2, '}');
-            if (end < 0) {
-                break;
-            }
-            if (start > done && text.charAt(start - 1) == '\\') {
-                result.append(text, done, start - 1).append(text, start, end + 1);
-            } else {
-                result.append(text, done, start).append(value(key, text.substring(start + 2, end), replaced));
-            }
-            done = end + 1;
-        }
-        return result.append(text, done, text.length()).toString();
-    }
-
-    private String value(String key, String placeholder, AtomicInteger replaced) {
-        if (replaced.incrementAndGet() > MAX_REPLACEMENTS) {
-            throw new ConfigurationException("The placeholders in " + key + " refer to each other in a circle");
-        }
-        int colon = outside(placeholder, 0, ':');
-        String name = resolve(key, colon < 0 ? placeholder : placeholder.substring(0, colon), replaced);
-        String value = find(name, source -> source.placeholder(name))
-                .flatMap(source -> source.placeholder(name))
-                .or(() -> colon < 0 ? Optional.empty() : Optional.of(placeholder.substring(colon + 1)))
-                .orElseThrow(() -> new ConfigurationException(key + " needs ${" + name + "}, which is not set. Set"
-                        + " the variable " + RelaxedKeys.variable(name) + " as in the application's environment"));
-        return resolve(key, value, replaced);
-    }
-
-    /** Returns the position of a character outside all braces, or -1. */
-    private static int outside(String text, int from, char wanted) {
-        int depth = 0;
-        for (int i = from; i < text.length(); i++) {
-            char next = text.charAt(i);
-            if (next == wanted && depth == 0) {
-                return i;
-            }
-            depth += next == '{' ? 1 : next == '}' ? -1 : 0;
-        }
-        return -1;
+    private Optional<String> placeholder(String name) {
+        return find(name, source -> source.placeholder(name)).flatMap(source -> source.placeholder(name));
     }
 }

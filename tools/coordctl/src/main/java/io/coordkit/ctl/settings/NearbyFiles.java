@@ -1,7 +1,6 @@
 package io.coordkit.ctl.settings;
 
-import io.coordkit.config.internal.ConfigText;
-import io.coordkit.ctl.settings.ConfigLocations.Candidate;
+import io.coordkit.config.internal.Utf8File;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -17,7 +16,7 @@ import java.util.stream.Stream;
  */
 record NearbyFiles(ConfigLocations locations) {
     /** @param isWeaker whether all named files would win over this one */
-    record Found(Candidate candidate, boolean isWeaker) {}
+    record Found(Path path, boolean isWeaker) {}
 
     List<Found> find(Collection<String> profiles) {
         List<Path> usual = locations.named().stream()
@@ -37,16 +36,17 @@ record NearbyFiles(ConfigLocations locations) {
         List<Found> found = new ArrayList<>();
         for (Path home : homes) {
             refuseSpringCloud(home);
-            List<Candidate> candidates = suffixes.stream()
+            List<Path> order = suffixes.stream()
                     .flatMap(suffix -> Stream.of("", "config", "config/*")
-                            .flatMap(folder -> locations.inFolder(home.resolve(folder), suffix).stream()))
+                            .flatMap(folder -> locations.names().stream()
+                                    .flatMap(name ->
+                                            ConfigLocations.inFolder(home.resolve(folder), name + suffix).stream())))
                     .toList();
-            List<Path> order = candidates.stream().map(Candidate::path).toList();
-            for (Candidate candidate : candidates) {
+            for (Path candidate : order) {
                 boolean isWeaker = usual.stream()
                         .allMatch(file -> order.contains(file)
-                                ? order.indexOf(file) > order.indexOf(candidate.path())
-                                : !candidate.isOfProfile() && isOfProfile(file));
+                                ? order.indexOf(file) > order.indexOf(candidate)
+                                : !isOfProfile(candidate) && isOfProfile(file));
                 found.add(new Found(candidate, isWeaker));
             }
         }
@@ -59,12 +59,10 @@ record NearbyFiles(ConfigLocations locations) {
 
     /** With such a file, Spring Cloud fetches settings from a server before it reads the other files. */
     private void refuseSpringCloud(Path home) {
-        ConfigLocations bootstrap = new ConfigLocations(List.of(), List.of("bootstrap"), Set.of());
         Stream.of("", "config")
-                .flatMap(folder -> bootstrap.inFolder(home.resolve(folder), "").stream())
-                .map(Candidate::path)
+                .flatMap(folder -> ConfigLocations.inFolder(home.resolve(folder), "bootstrap").stream())
                 .filter(file -> !locations.ignored().contains(file.toString()))
-                .filter(file -> ConfigText.read(file).contains("spring"))
+                .filter(file -> Utf8File.read(file).contains("spring"))
                 .findFirst()
                 .ifPresent(file -> {
                     throw ConfigLocations.refusal(file.toString(), "coordctl does not follow Spring Cloud");

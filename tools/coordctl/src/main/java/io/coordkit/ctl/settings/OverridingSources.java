@@ -1,6 +1,11 @@
 package io.coordkit.ctl.settings;
 
+import com.fasterxml.jackson.core.JsonFactory;
+import com.fasterxml.jackson.core.JsonParser;
+import com.fasterxml.jackson.core.JsonStreamContext;
+import com.fasterxml.jackson.core.JsonToken;
 import io.coordkit.ConfigurationException;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -45,11 +50,30 @@ final class OverridingSources {
         return sources;
     }
 
+    /** Spring's own reader would use Gson here, which turns the port 6379 into 6379.0. */
     private static ConfigSource json(String text) {
         String name = RelaxedKeys.variable(JSON);
         if (!text.strip().startsWith("{")) {
             throw new ConfigurationException(name + " must be a JSON object");
         }
-        return ConfigSource.of(name, YamlDocuments.parseJson(name, text));
+        Map<String, String> values = new HashMap<>();
+        try (JsonParser parser = new JsonFactory().createParser(text)) {
+            for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
+                if (token.isScalarValue() && token != JsonToken.VALUE_NULL) { // null leaves the value to other sources
+                    values.put(key(parser.getParsingContext()).replaceFirst("^\\.", ""), parser.getText());
+                }
+            }
+        } catch (IOException e) { // not passed on, because it quotes the text
+            throw new ConfigurationException(name + " is not valid JSON. Put keys and texts in double quotes");
+        }
+        return ConfigSource.of(name, values);
+    }
+
+    private static String key(JsonStreamContext place) {
+        if (place.inRoot()) {
+            return "";
+        }
+        return key(place.getParent())
+                + (place.inArray() ? "[" + place.getCurrentIndex() + "]" : "." + place.getCurrentName());
     }
 }

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Files as applications have them. */
 class ApplicationSettingsTest {
@@ -40,21 +41,86 @@ class ApplicationSettingsTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"UTF-8,false", "UTF-8,true", "UTF-16LE,true", "UTF-16BE,true", "UTF-16LE,false", "ISO-8859-1,false"})
-    void encodingsAndLineEnds_makeNoDifference(Charset charset, boolean hasMark) throws IOException {
+    @ValueSource(strings = {"", "\uFEFF"})
+    void byteOrderMarkAndLineEnds_makeNoDifference(String mark) throws IOException {
         Map<String, String> texts = Map.of(
-                "a.properties", "coordkit.locks.password = grün \n#---\ncoordkit.locks.ttl=5s\n",
-                "a.yml", "coordkit:\n  locks:\n    password: grün\n---\ncoordkit.locks.ttl: 5000\n",
-                "a.txt", "coordkit:\n  locks: {password: grün, ttl: pt5s}\n");
+                "a.properties", "coordkit.locks.password = grün€ \n#---\ncoordkit.locks.ttl=5s\n",
+                "a.yml", "coordkit:\n  locks:\n    password: grün€\n---\ncoordkit.locks.ttl: 5000\n",
+                "a.txt", "coordkit:\n  locks: {password: grün€, ttl: pt5s}\n");
         for (Map.Entry<String, String> text : texts.entrySet()) {
-            String saved = (hasMark ? "\uFEFF" : "") + text.getValue().replace("\n", "\r\n");
-            Path file = Files.write(folder.resolve(text.getKey()), saved.getBytes(charset));
+            String saved = mark + text.getValue().replace("\n", "\r\n");
+            Path file = file(text.getKey(), saved);
 
             Settings locks = read(file, null, Map.of()).part("locks");
 
-            assertThat(locks.text("password")).contains("grün");
+            assertThat(locks.text("password")).contains("grün€");
             assertThat(locks.duration("ttl")).contains(Duration.ofSeconds(5));
         }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"UTF-16,s3cret", "UTF-16LE,s3cret", "UTF-16BE,s3cret", "ISO-8859-1,s3cretü"})
+    void otherEncoding_isRejectedWithItsCause(Charset charset, String password) throws IOException {
+        for (String name : List.of("a.properties", "a.yml")) {
+            Path file = Files.writeString(folder.resolve(name), "coordkit.locks.password: " + password, charset);
+
+            assertThatThrownBy(() -> read(file, null, Map.of()))
+                    .isInstanceOf(ConfigurationException.class)
+                    .hasMessageContainingAll(name, "is not UTF-8")
+                    .hasMessageNotContaining("s3cret");
+        }
+    }
+
+    @Test
+    void numberInYaml_hasTheValueThatTheApplicationGets() throws IOException {
+        Path file = file("a.yml", "coordkit.locks: {schema: 010, key-prefix: '010'}");
+
+        Settings locks = read(file, null, Map.of()).part("locks");
+
+        assertThat(locks.text("schema")).contains("8");
+        assertThat(locks.text("key-prefix")).contains("010");
+    }
+
+    @Test
+    void fileWithTheSyntaxOfALocationInItsName_isReadWithItsImports() throws IOException {
+        Files.createDirectory(folder.resolve("a,b;%41 #*"));
+        file("a,b;%41 #*/more.yml", "coordkit.tcc.home: imported");
+        Path file = file("a,b;%41 #*/${x}", "spring.config.import=more.yml");
+
+        assertThat(read(file, null, Map.of()).part("tcc").text("home")).contains("imported");
+    }
+
+    @Test
+    void jsonOfAVariable_keepsItsNumbersAndLists() throws IOException {
+        Map<String, String> variables = Map.of("SPRING_APPLICATION_JSON", """
+                {"a": {"port": 6379, "nodes": ["x", "y"], "kept": null}}""");
+
+        ApplicationSettings application = read(file("a.yml", "a.kept: file"), null, variables);
+
+        assertThat(List.of("a.port", "a.nodes", "a.kept"))
+                .map(key -> application.property(key).orElseThrow())
+                .containsExactly("6379", "x,y", "file");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            spring.profiles=s3cret                              | spring.config.activate.on-profile
+            spring.config.activate.on-cloud-platform=s3cret     | on-cloud-platform
+            spring.config.activate.on-cloud-platform=heroku     | --set spring.main.cloud-platform=heroku
+            'spring.config.activate.on-profile=a & b | c'       | profile expression
+            spring.config.import=optional:/${DIR}/s3cret.yml    | Set the variable DIR
+            spring.profiles.active=${STAGE}                     | Set the variable STAGE
+            spring.profiles.active=@stage@                      | --profile
+            coordkit.locks.password=s3cret${MISSING}            | Set the variable MISSING
+            coordkit.locks.password=s3cret${coordkit.locks.password} | circle
+            coordkit.locks.password=s3cret\\user               | Unicode escape
+            """)
+    void settingThatSpringCannotFollow_isRejectedWithoutItsValue(String line, String cause) {
+        assertThatThrownBy(() -> properties(line).part("locks"))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContaining(cause)
+                .hasMessageNotContaining("s3cret")
+                .hasNoCause();
     }
 
     @Test
@@ -75,7 +141,7 @@ class ApplicationSettingsTest {
                     log: app:database
                     name: ${POD_NAME}
                     participants.stock: ${STOCK_URL}
-                  twoPhase: {onePhase: yes, replaces: 0123}
+                  twoPhase: {onePhase: yes, replaces: "0123"}
                 """);
         ApplicationSettings application = read(file, null, Map.of("DB_PASSWORD", "s3cret", "DB_PORT", "6432"));
 
@@ -182,6 +248,8 @@ class ApplicationSettingsTest {
             a: 1;password: *s3cret             | line 2
             a: 1;password: "s3cret;b: 2        | not valid YAML
             password: s3cret;password: s3cret  | appears twice
+            password: !!int s3cret             | not valid YAML
+            password: !!map s3cret             | not valid YAML
             a: &a {s3cret: *a}                 | contains itself
             coordkit.locks.password=s3cret     | keys with values
             """)

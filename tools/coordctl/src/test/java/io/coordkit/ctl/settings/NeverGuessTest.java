@@ -6,6 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
+import java.nio.channels.ServerSocketChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -49,6 +52,8 @@ class NeverGuessTest {
                 "optional:classpath:site.yml",
                 "optional:file:./elsewhere/",
                 "file:/missing.yml",
+                "optional:/site.toml",
+                "optional:env:PATH",
                 "file:site.yml[encoding=utf-8]"
             })
     void importWithUnknownContent_isRefused(String location) throws IOException {
@@ -60,6 +65,29 @@ class NeverGuessTest {
     void importWithAnAccount_isIgnoredByItsMaskedName() throws IOException {
         assertRefusedUntilIgnored(
                 REDIS + "spring.config.import=configserver:http://u:s3cret@c", Map.of(), "configserver:http://***@c");
+    }
+
+    @Test
+    void importFromAServer_isRefusedWithoutARequest() throws IOException {
+        try (ServerSocketChannel server = ServerSocketChannel.open()) {
+            server.bind(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                    .configureBlocking(false);
+            String location = "optional:http://localhost:" + server.socket().getLocalPort() + "/site.yml";
+
+            assertRefusedUntilIgnored(REDIS + "spring.config.import=" + location, Map.of(), location);
+
+            assertThat(server.accept()).isNull();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"coordkit.key-prefix=a", "spring.profiles.active=a", "spring.config.import=more.yml"})
+    void fileThatSpringWouldFindByItself_isRefusedIfItMatters(String line) throws IOException {
+        Path config = Files.createDirectory(folder.resolve("config"));
+        Files.writeString(config.resolve("more.yml"), "coordkit.key-prefix: b");
+        Path file = Files.writeString(config.resolve("application.properties"), line);
+
+        assertRefusedUntilIgnored(REDIS, Map.of(), file.toString());
     }
 
     @Test

@@ -8,10 +8,13 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.internal.DeclaredSettings;
 import io.coordkit.config.internal.DurationParser;
 import io.coordkit.testkit.TestSize;
+import java.io.IOException;
+import java.io.StringReader;
 import java.time.Duration;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Properties;
 import java.util.Random;
 import java.util.Set;
 import java.util.regex.Pattern;
@@ -88,6 +91,17 @@ class ParsersTest {
     }
 
     @Test
+    void properties_areReadAsTheJdkReadsThem() throws IOException {
+        for (int i = 0; i < ROUNDS; i++) {
+            String line = "key=a" + text("a", "\\", "\\\\", "ü", "€", "😀", "$1", " ", "=", "\\t") + "z\r\n";
+            Properties expected = new Properties();
+            expected.load(new StringReader(line));
+            assertThat(SettingFile.properties("file", line))
+                    .containsExactly(Map.of("key", expected.getProperty("key")));
+        }
+    }
+
+    @Test
     void textThatLooksLikeAVariableOfMaven_isNotChanged() {
         String yaml = """
                 variable: @project.version@ # not replaced yet
@@ -119,6 +133,10 @@ class ParsersTest {
         assertThatThrownBy(() -> circle.get("a")).hasMessageContaining("circle");
     }
 
+    private static void load(String key, String value) {
+        ConfigFiles.load(List.of(), List.of(ConfigSource.of("command line", Map.of(key, value))), Set.of(), false);
+    }
+
     @Test
     void anyText_isReadOrRefusedClearly() {
         for (int i = 0; i < ROUNDS; i++) {
@@ -133,14 +151,13 @@ class ParsersTest {
                             () -> YamlDocuments.parse("file", yaml),
                             () -> sources(ConfigSource.of("file", Map.of("a", value)))
                                     .get("a"),
-                            () -> ProfileExpression.matches(profiles, List.of("a")),
+                            () -> load("spring.profiles.active", profiles),
                             () -> ApplicationSettings.read(
                                             List.of(), null, null, List.of(), List.of(), Map.of(name, "x"))
                                     .part("ids"),
                             () -> OverridingSources.of(
                                     Map.of(), Map.of("SPRING_APPLICATION_JSON", "{" + yaml), Set.of()),
-                            () -> new ConfigLocations(List.of(), List.of("a"), Set.of())
-                                    .find(location, null, List.of("b")))
+                            () -> load("spring.config.import", location))
                     .map(parser -> catchThrowable(parser::run))
                     .filter(failure -> failure != null)
                     .forEach(failure -> assertThat(failure).isInstanceOf(ConfigurationException.class));

@@ -24,7 +24,7 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
 
-/** Random files, imports, profiles and variables, read by coordctl and by Spring Boot's own loader. */
+/** Random files, imports, profiles and variables, read by coordctl and by Spring Boot without coordctl's callbacks. */
 @Tag("slow")
 @Tag("extended")
 @Timeout(1800) // for the rounds at full size

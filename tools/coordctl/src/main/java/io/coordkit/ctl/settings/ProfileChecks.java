@@ -3,36 +3,38 @@ package io.coordkit.ctl.settings;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.internal.SpellingSuggestion;
 import java.nio.file.Path;
-import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** Finds Spring's active profiles. */
-final class ActiveProfiles {
+/** Rejects active profiles that may not be those of the application. */
+final class ProfileChecks {
+    static final String ACTIVE = "spring.profiles.active";
+
     private static final String INCLUDE = "spring.profiles.include";
     private static final String GROUP = "spring.profiles.group";
 
-    private ActiveProfiles() {}
+    private ProfileChecks() {}
 
-    /** Returns at least one profile. The files of later ones win. */
-    static Set<String> active(ConfigSources sources) {
-        List<String> named = new ArrayList<>();
+    /** Fails if the profiles depend on a missing variable, on the build, or on a source that the application may lack. */
+    static void requireCertain(ConfigSources sources) {
         for (ConfigSource source : sources.all()) { // unlike other keys, this one adds up
             source.get(INCLUDE).ifPresent(text -> {
                 source.requireCertain(INCLUDE);
-                ConfigSources.elements(sources.resolve(INCLUDE, text)).forEach(named::add);
+                sources.resolve(INCLUDE, text);
             });
         }
-        named.addAll(sources.list("spring.profiles.active"));
-        if (named.isEmpty()) {
-            named.addAll(sources.list("spring.profiles.default"));
+        if (sources.get(ACTIVE).isEmpty()) {
+            sources.get("spring.profiles.default");
         }
-        Set<String> active = new LinkedHashSet<>();
-        (named.isEmpty() ? List.of("default") : named).forEach(profile -> add(profile, sources, active));
-        return active;
+        for (String profile : sources.profiles()) {
+            if (profile.startsWith("@")) {
+                throw new ConfigurationException("The active profile is " + profile
+                        + ", which the build replaces. Name the profile with --profile");
+            }
+            sources.get(GROUP + "." + profile);
+        }
     }
 
     /**
@@ -41,14 +43,15 @@ final class ActiveProfiles {
      *
      * @param documents all that were read, whether they apply or not
      */
-    static void refuseMisspelt(Set<String> active, List<ConfigSource> documents, Set<Path> files, Set<String> ignored) {
+    static void refuseMisspelt(
+            List<String> active, List<ConfigSource> documents, Set<SettingFile> files, Set<String> ignored) {
         Set<String> known = new TreeSet<>();
         for (ConfigSource document : documents) {
             document.get("spring.config.activate.on-profile")
                     .ifPresent(text -> known.addAll(List.of(text.split("[\\s,&|!()]+", -1))));
             document.keys(GROUP).forEach(key -> known.add(key.replaceAll("^.*\\.|\\[\\d+]$", "")));
         }
-        files.forEach(file -> known.addAll(ofFilesBeside(file)));
+        files.forEach(file -> known.addAll(ofFilesBeside(file.path().toAbsolutePath())));
         for (String profile : active) {
             if (!known.contains(profile) && !ignored.contains(profile) && !profile.equals("default")) {
                 SpellingSuggestion.to(profile, known)
@@ -70,15 +73,5 @@ final class ActiveProfiles {
                 .flatMap(Stream::of)
                 .map(name -> name.substring(start.length()).replaceFirst("\\.[^.]*$", ""))
                 .toList();
-    }
-
-    private static void add(String profile, ConfigSources sources, Set<String> active) {
-        if (profile.startsWith("@")) {
-            throw new ConfigurationException(
-                    "The active profile is " + profile + ", which the build replaces. Name the profile with --profile");
-        }
-        if (active.add(profile)) {
-            sources.list(GROUP + "." + profile).forEach(member -> add(member, sources, active));
-        }
     }
 }
