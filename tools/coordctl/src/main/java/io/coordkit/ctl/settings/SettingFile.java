@@ -22,6 +22,7 @@ import org.springframework.boot.env.ConfigTreePropertySource;
 import org.springframework.boot.env.PropertiesPropertySourceLoader;
 import org.springframework.boot.env.PropertySourceLoader;
 import org.springframework.boot.origin.TextResourceOrigin;
+import org.springframework.core.NestedExceptionUtils;
 import org.springframework.core.env.EnumerablePropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.io.ByteArrayResource;
@@ -140,7 +141,8 @@ final class SettingFile extends ConfigDataResource {
                 }
             }
         } catch (IOException | UncheckedIOException | IllegalArgumentException | IllegalStateException e) {
-            throw new ConfigurationException("The folder " + path + " cannot be read: " + e, e);
+            throw new ConfigurationException(
+                    "The folder " + path + " cannot be read: " + NestedExceptionUtils.getMostSpecificCause(e), e);
         }
         sources.add(ConfigSource.of("configtree:" + path, values));
         return sources;

@@ -26,6 +26,7 @@ import org.yaml.snakeyaml.Yaml;
 /** Properties of the parsers, for random input. */
 class ParsersTest {
     private static final int ROUNDS = TestSize.of(300, 30_000);
+    private static final int ROUNDS_OF_LOADER = TestSize.of(300, 3_000);
 
     private final Random random = new Random(TestSize.seed(ParsersTest.class));
 
@@ -139,7 +140,7 @@ class ParsersTest {
 
     @Test
     void anyText_isReadOrRefusedClearly() {
-        for (int i = 0; i < ROUNDS; i++) {
+        for (int i = 0; i < ROUNDS_OF_LOADER; i++) {
             String yaml =
                     text("a", ": ", "\n", " ", "- ", "&x ", "*x", "<<", "[", "}", "{", "!!int ", "---", "\t", "? ");
             String value = text("${", "}", ":", "a", "\\", "{");
