@@ -76,6 +76,9 @@ final class YamlDocuments {
             list.getValue().forEach(element -> count(element, depth + 1));
         } else if (node instanceof MappingNode map) {
             for (NodeTuple entry : map.getValue()) {
+                if (entry.getKeyNode().getTag().equals(Tag.NULL)) {
+                    throw refusal(entry.getKeyNode().getStartMark(), "this key is empty or null. Put it in quotes");
+                }
                 count(entry.getKeyNode(), depth + 1);
                 count(entry.getValueNode(), depth + 1);
             }

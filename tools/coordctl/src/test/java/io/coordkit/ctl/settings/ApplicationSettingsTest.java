@@ -250,6 +250,7 @@ class ApplicationSettingsTest {
             password: s3cret;password: s3cret  | appears twice
             password: !!int s3cret             | not valid YAML
             password: !!map s3cret             | not valid YAML
+            null: s3cret                       | empty or null
             a: &a {s3cret: *a}                 | contains itself
             coordkit.locks.password=s3cret     | keys with values
             """)
