@@ -497,10 +497,6 @@
           <configuration>
             <excludePackageNames>*.internal:*.internal.*:io.coordkit.txn.grpc.v1</excludePackageNames>
             <skippedModules>coord-testkit,coord-spring-boot-starter,coord-spring-boot3-starter</skippedModules>
-            <!-- Its methods have internal records as parameters, on which the javadoc of JDK 17 crashes. -->
-            <sourceFileExcludes>
-              <sourceFileExclude>**/LettuceProvider.java</sourceFileExclude>
-            </sourceFileExcludes>
             <!-- The jars are automatic modules, so the class path is used. -->
             <legacyMode>true</legacyMode>
             <detectOfflineLinks>false</detectOfflineLinks>

@@ -1,7 +1,4 @@
-"""Fails if the result of make javadoc lacks a public type, unless LEFT_OUT gives the reason.
-
-A deprecated type is left out too. It has a successor, or is public by accident.
-"""
+"""Fails if the result of make javadoc lacks a public type, unless LEFT_OUT gives the reason."""
 
 import re
 import sys
@@ -18,14 +15,10 @@ LEFT_OUT = {
     "/samples/": "It is no library",
     "/tools/coordctl/": "It is no library",
     "/coord-testkit/": "Its contracts would outnumber the API, so it only has its own Javadoc jar",
-    "/io/coordkit/spring/boot3/": "Only Spring Boot calls it",
-    "/io/coordkit/spring/boot4/": "Only Spring Boot calls it",
-    "/LettuceProvider.java": "Only the ServiceLoader calls it, and the javadoc of JDK 17 crashes on it",
 }
 
 # The formatter indents nested types, so these find only a file's own type.
 PUBLIC = re.compile(r"^public ", re.MULTILINE)
-DEPRECATED = re.compile(r"^@Deprecated\b", re.MULTILINE)
 
 
 def public_types():
@@ -33,7 +26,7 @@ def public_types():
     for folder in [*ROOT.glob("*/src/main/java"), *ROOT.glob("*/*/src/main/java")]:
         for source in folder.rglob("*.java"):
             code = source.read_text("utf-8")
-            if PUBLIC.search(code) and not DEPRECATED.search(code):
+            if PUBLIC.search(code):
                 yield f"/{source.relative_to(ROOT).as_posix()}", JAVADOC / source.relative_to(folder).with_suffix(".html")
 
 

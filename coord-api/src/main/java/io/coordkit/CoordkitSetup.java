@@ -13,7 +13,7 @@ import io.coordkit.saga.Saga;
 import io.coordkit.txn.ParticipantSteps;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.internal.TransportProvider;
-import io.coordkit.txn.spi.TxnNames;
+import io.coordkit.txn.internal.TxnNames;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;

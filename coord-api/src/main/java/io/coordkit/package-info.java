@@ -4,13 +4,17 @@
  * <h2>Opening components individually</h2>
  *
  * <ul>
- *   <li>Locks: {@code SqlLocks.using}, {@code RedisLocks.using}, {@code EtcdLocks.using}, {@code ZooKeeperLocks.using},
- *       and on Lettuce {@code RedisLocks.on(LettuceRedis.of(client))}.
+ *   <li>Locks: {@code SqlLocks.using}, {@code RedisLocks.using}, {@code RedlockLocks.using}, {@code EtcdLocks.using},
+ *       {@code ZooKeeperLocks.using}, and on Lettuce {@code RedisLocks.on(LettuceRedis.of(client))}.
  *   <li>IDs: {@code SegmentIds.over}, {@code SnowflakeIds.leased}, and for thousands of generators
- *       {@code Segments.over}.
+ *       {@code Segments.over}. Their stores come from {@code SqlRangeAllocator}, {@code SqlRangeGroup} for several
+ *       databases, {@code SqlWorkerLeases}, {@code RedisIds}, {@code EtcdIds} and {@code ZooKeeperIds}.
+ *       {@code WorkerLeases} supplies worker IDs without a store.
  *   <li>Transactions: {@code TccCoordinator.builder}, {@code TwoPhaseCoordinator.builder},
- *       {@code GuardedParticipant.on}, {@code GuardedSagaParticipant.on} and {@code XaParticipant.on}.
+ *       {@code GuardedParticipant.on}, {@code GuardedSagaParticipant.on} and {@code XaParticipant.on}. A coordinator
+ *       needs a log: {@code SqlTxnLog.using}, or {@code FileTxnLog.open} for a single process.
  *   <li>Sagas and the outbox: {@code SqlSagas.builder} and {@code SqlOutbox.builder}.
+ *   <li>Calls over your own gRPC channel or server: {@code GrpcParticipants}, {@code GrpcSagas} and {@code GrpcMessages}.
  * </ul>
  *
  * <p>{@code Coordkit.builder()} combines such components in one instance. These rules apply to them:

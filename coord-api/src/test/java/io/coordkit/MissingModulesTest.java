@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThatIllegalStateException;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.config.Settings;
-import io.coordkit.id.WorkerLeases;
+import io.coordkit.id.internal.IdStores;
 import java.lang.reflect.Proxy;
 import java.util.Map;
 import javax.sql.DataSource;
@@ -68,7 +68,7 @@ class MissingModulesTest {
 
     @Test
     void workerStoreWithoutAnyModule_namesTheModule_andListsNoSchemes() {
-        assertThatThrownBy(() -> WorkerLeases.open("jdbc:h2:mem:unused", Settings.NONE))
+        assertThatThrownBy(() -> IdStores.alone().workers("jdbc:h2:mem:unused", Settings.NONE))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("Here you need io.coordkit:id-store-sql")
                 .hasMessageNotContaining("schemes");

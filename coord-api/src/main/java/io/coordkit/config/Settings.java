@@ -3,7 +3,6 @@ package io.coordkit.config;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.internal.DurationParser;
 import io.coordkit.config.internal.SpellingSuggestion;
-import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.logging.LogText;
 import java.math.BigInteger;
 import java.time.Duration;
@@ -21,7 +20,6 @@ import java.util.function.Function;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.jspecify.annotations.Nullable;
 
 /**
  * The settings whose keys begin with a common prefix. The values are stored as text, and each method for reading
@@ -43,7 +41,6 @@ public final class Settings {
     private final Map<String, String> defaults;
     private final Set<String> read;
     private final Map<String, Object> clients;
-    private final @Nullable PartContext context;
 
     /**
      * Creates settings from a map.
@@ -54,7 +51,7 @@ public final class Settings {
      *     converted to text
      */
     public Settings(String prefix, Map<String, ?> values) {
-        this(prefix, SettingText.ofAll(prefix, values), Map.of(), ConcurrentHashMap.newKeySet(), Map.of(), null);
+        this(prefix, SettingText.ofAll(prefix, values), Map.of(), ConcurrentHashMap.newKeySet(), Map.of());
     }
 
     private Settings(
@@ -62,24 +59,12 @@ public final class Settings {
             Map<String, String> values,
             Map<String, String> defaults,
             Set<String> read,
-            Map<String, Object> clients,
-            @Nullable PartContext context) {
+            Map<String, Object> clients) {
         this.prefix = prefix;
         this.values = values;
         this.defaults = defaults;
         this.read = read;
         this.clients = clients;
-        this.context = context;
-    }
-
-    /** Internal: applications should not call this method. */
-    public Settings withContext(PartContext ofPart) {
-        return new Settings(prefix, values, defaults, read, clients, ofPart);
-    }
-
-    /** Internal: applications should not call this method. */
-    public PartContext context() {
-        return context == null ? PartContext.alone() : context;
     }
 
     /**
@@ -89,7 +74,7 @@ public final class Settings {
      * @param objects the client objects by name, such as {@code redis}
      */
     public Settings withClients(Map<String, ?> objects) {
-        return new Settings(prefix, values, defaults, read, Map.copyOf(objects), context);
+        return new Settings(prefix, values, defaults, read, Map.copyOf(objects));
     }
 
     /**
@@ -120,8 +105,7 @@ public final class Settings {
     public Settings below(String name) {
         Map<String, String> cut = cut(values, name);
         cut.keySet().forEach(key -> read.add(name + "." + key));
-        return new Settings(
-                prefix + name + ".", cut, cut(defaults, name), ConcurrentHashMap.newKeySet(), clients, context);
+        return new Settings(prefix + name + ".", cut, cut(defaults, name), ConcurrentHashMap.newKeySet(), clients);
     }
 
     private static Map<String, String> cut(Map<String, String> all, String name) {
@@ -142,7 +126,7 @@ public final class Settings {
     public Settings withDefaults(Map<String, String> others) {
         Map<String, String> all = new TreeMap<>(defaults);
         all.putAll(others);
-        return new Settings(prefix, values, Map.copyOf(all), read, clients, context);
+        return new Settings(prefix, values, Map.copyOf(all), read, clients);
     }
 
     /** Returns the whole key of a setting, for example {@code coordkit.locks.uri} for {@code uri}. For messages. */

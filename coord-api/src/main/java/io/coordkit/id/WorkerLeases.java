@@ -1,16 +1,10 @@
 package io.coordkit.id;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.config.Settings;
-import io.coordkit.config.internal.StoreUri;
-import io.coordkit.id.spi.WorkerLeaseProvider;
 import io.coordkit.id.spi.WorkerRecords;
-import io.coordkit.internal.assembly.PartContext;
-import io.coordkit.internal.classpath.VersionConflict;
 import java.net.InetAddress;
 import java.net.UnknownHostException;
 import java.time.InstantSource;
-import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -20,45 +14,7 @@ import java.util.regex.Pattern;
 public final class WorkerLeases {
     private static final Pattern ORDINAL = Pattern.compile("(?!ip(?:-\\d+){4}$).*-(\\d{1,9})");
 
-    private static final String MODULES = "id-store-sql, id-store-redis, id-store-etcd and id-store-zookeeper";
-
     private WorkerLeases() {}
-
-    /**
-     * Opens a source that leases worker IDs from a store. The module for that store must be on the class path.
-     *
-     * @param uri for example {@code jdbc:mysql://localhost/ids} or {@code redis://localhost:6379}, or {@code app:} and
-     *     the name of a client object in the settings
-     * @throws ConfigurationException if the URI is malformed or no module supports its scheme
-     * @throws io.coordkit.BackendUnreachableException if the store does not answer
-     */
-    public static WorkerLeaseSource open(String uri, Settings settings) {
-        PartContext context = settings.context().orNamed("ids");
-        WorkerLeaseSource opened = connect(uri, settings.withContext(context));
-        context.usesStore(uri, settings, "worker-");
-        return opened;
-    }
-
-    private static WorkerLeaseSource connect(String uri, Settings settings) {
-        Optional<Object> client = settings.client(uri);
-        if (client.isPresent()) {
-            return StoreUri.using(
-                    client.get(),
-                    "worker store",
-                    WorkerLeaseProvider.class,
-                    WorkerLeaseProvider::schemes,
-                    provider -> provider.using(client.get(), settings),
-                    MODULES);
-        }
-        StoreUri<WorkerLeaseProvider> store = StoreUri.of(
-                "URI of the worker store",
-                uri,
-                WorkerLeaseProvider.class,
-                WorkerLeaseProvider::schemes,
-                "jdbc:mysql://localhost/ids",
-                MODULES);
-        return VersionConflict.explaining(() -> store.provider().open(store.text(), settings));
-    }
 
     /**
      * Returns a source that leases worker IDs from the given store. Closing the source also closes {@code records}.

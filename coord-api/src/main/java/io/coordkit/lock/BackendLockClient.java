@@ -12,9 +12,9 @@ final class BackendLockClient implements LockClient {
     private final LockEngine engine;
     private final LeaderLookup leaders = new LeaderLookup();
 
-    BackendLockClient(LockBackend backend, LockOptions options, int leasedRequests, LockRuntime runtime) {
+    BackendLockClient(LockBackend backend, LockOptions options, LockRuntime runtime) {
         this.backend = backend;
-        this.engine = new LockEngine(backend, options, leasedRequests, runtime, LockException::detail);
+        this.engine = new LockEngine(backend, options, runtime, LockException::detail);
     }
 
     @Override

@@ -1,6 +1,6 @@
 package io.coordkit.txn;
 
-import io.coordkit.txn.spi.TxnNames;
+import io.coordkit.txn.internal.TxnNames;
 
 /**
  * Why a transaction was aborted, in a form that programs can evaluate. {@link TxnService#abortCause} returns it.

@@ -1,6 +1,6 @@
 package io.coordkit.txn;
 
-import io.coordkit.txn.spi.TxnNames;
+import io.coordkit.txn.internal.TxnNames;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 

@@ -1,7 +1,7 @@
 package io.coordkit.config.internal;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.ModuleVersions;
+import io.coordkit.internal.classpath.ModuleVersions;
 import io.coordkit.internal.classpath.ServiceFiles;
 import io.coordkit.internal.classpath.VersionConflict;
 import java.util.Locale;

@@ -2,7 +2,6 @@ package io.coordkit.config.internal;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
-import io.coordkit.config.TlsSettings;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;

@@ -21,9 +21,9 @@ public final class IdViews {
         /**
          * Returns a view that connects to the store at its first use.
          *
-         * @param settings are marked as read-only
+         * @param context is read-only
          */
-        IdView view(String tag, Settings settings);
+        IdView view(String tag, Settings settings, PartContext context);
     }
 
     private record Unknown(String tag, String type) implements IdView {}
@@ -42,12 +42,17 @@ public final class IdViews {
      * @throws ConfigurationException if a setting is missing or malformed
      */
     public static IdView open(String tag, Settings settings) {
+        return open(tag, settings, PartContext.inspecting("ids." + tag));
+    }
+
+    /** Does the same for a sequence of a Coordkit instance. */
+    public static IdView open(String tag, Settings settings, PartContext context) {
         IdTags.require(tag);
         String type = CommonSetting.ID_TYPE.get(settings);
         for (IdGeneratorProvider provider : ServiceLoader.load(IdGeneratorProvider.class)) {
             if (provider instanceof Provider views
                     && SpellingSuggestion.plain(provider.type()).equals(SpellingSuggestion.plain(type))) {
-                return views.view(tag, PartContext.inspecting(settings));
+                return views.view(tag, settings, context.inspecting());
             }
         }
         return new Unknown(tag, type);

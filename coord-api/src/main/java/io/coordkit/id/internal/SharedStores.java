@@ -47,8 +47,12 @@ public final class SharedStores {
      * @param ofStore those of the sequence's settings that concern the store
      */
     public static <T> Use<T> join(
-            Settings settings, Map<String, String> ofStore, Class<T> type, Supplier<T> opening, Consumer<T> closing) {
-        PartContext context = settings.context();
+            Settings settings,
+            PartContext context,
+            Map<String, String> ofStore,
+            Class<T> type,
+            Supplier<T> opening,
+            Consumer<T> closing) {
         SharedStores all = context.shared(SharedStores.class, SharedStores::new);
         Object key = context.isReadOnly() ? new Object() : List.of(type, ofStore);
 

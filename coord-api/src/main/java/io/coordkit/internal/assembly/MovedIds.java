@@ -46,7 +46,7 @@ final class MovedIds {
         if (before <= 1) {
             return;
         }
-        long own = next(tag, new PartSettings(settings.service().onlySettings().build()).of("ids." + tag));
+        long own = next(tag, new PartSettings(settings.service().onlySettings().build()));
         // In a SQL database, a new counter starts above those in the other tables.
         long start =
                 own > 0 ? own : highest(nextInEachTable(tag, settings.service().onlySettings(), new HashSet<>()));
@@ -84,7 +84,7 @@ final class MovedIds {
             try {
                 if (!missing.contains(table)) {
                     PartSettings settings = new PartSettings(copy.build(), runtime, PartContext.Purpose.RUN);
-                    next.put(table, next(tag, settings.of("ids." + tag)));
+                    next.put(table, next(tag, settings));
                 }
             } catch (ConfigurationException | IllegalArgumentException neverUsed) {
                 // The module or the table is missing, or the store allows no such table.
@@ -99,8 +99,8 @@ final class MovedIds {
     }
 
     /** Returns 0 if the store has no counter. */
-    private static long next(String tag, Settings settings) {
-        try (IdView view = IdViews.open(tag, settings)) {
+    private static long next(String tag, PartSettings settings) {
+        try (IdView view = IdViews.open(tag, settings.of("ids." + tag), settings.context("ids." + tag))) {
             return view.counters().stream().mapToLong(RangeCounter::next).max().orElse(0);
         }
     }

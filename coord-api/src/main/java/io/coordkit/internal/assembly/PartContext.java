@@ -12,10 +12,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /**
- * What a component knows beside the texts of its settings. The released interfaces of providers take only
- * {@link Settings}, so the settings carry it.
+ * What a component knows beside the texts of its settings. Immutable.
  *
  * <p>This is no record, because the javadoc of JDK 17 crashes on public methods that take an internal record.
  */
@@ -33,6 +33,18 @@ public final class PartContext {
         INSPECT,
         /** As {@link #INSPECT}, only to check the settings. Tables may be missing. */
         CHECK
+    }
+
+    /**
+     * A provider that needs the context, although its public interface cannot name this class. Each opening gets a new
+     * provider from {@link java.util.ServiceLoader}, and passes it to {@link #inform}.
+     */
+    public abstract static class Aware {
+        private @Nullable PartContext context;
+
+        protected final PartContext context() {
+            return context == null ? alone() : context;
+        }
     }
 
     PartContext(PartSettings whole, String part) {
@@ -58,12 +70,22 @@ public final class PartContext {
         return new PartSettings(new ServiceBuilder(null).build()).context();
     }
 
-    /** Returns the same settings for an operator's tool. */
-    public static Settings inspecting(Settings settings) {
-        PartContext context = settings.context();
-        return context.isReadOnly()
-                ? settings
-                : settings.withContext(new PartContext(context.whole.forPurpose(Purpose.INSPECT), context.part));
+    /** For a component, such as {@code locks}, that an operator's tool opens. */
+    public static PartContext inspecting(String part) {
+        return alone().orNamed(part).inspecting();
+    }
+
+    /** Returns the same context for {@link Purpose#INSPECT}. */
+    public PartContext inspecting() {
+        return isReadOnly() ? this : new PartContext(whole.forPurpose(Purpose.INSPECT), part);
+    }
+
+    /** Gives this context to a provider if it is {@link Aware}, and returns the provider. */
+    public <P> P inform(P provider) {
+        if (provider instanceof Aware aware) {
+            aware.context = this;
+        }
+        return provider;
     }
 
     public boolean isReadOnly() {

@@ -8,22 +8,17 @@ import io.coordkit.config.internal.SpellingSuggestion;
 import io.coordkit.id.IdGenerator;
 import io.coordkit.id.IdGeneratorProvider;
 import io.coordkit.id.IdTags;
-import io.coordkit.internal.ModuleVersions;
+import io.coordkit.internal.classpath.ModuleVersions;
 import io.coordkit.internal.classpath.ServiceFiles;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.LockClient;
-import io.coordkit.lock.Locks;
+import io.coordkit.lock.internal.engine.LockOpener;
 import io.coordkit.observe.CoordObserver;
-import io.coordkit.outbox.spi.OutboxProvider;
-import io.coordkit.saga.spi.SagaProvider;
 import io.coordkit.txn.ParticipantSteps;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.TxnService;
-import io.coordkit.txn.internal.ParticipantProvider;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.InquiryEndpoint;
-import io.coordkit.txn.spi.TccProvider;
-import io.coordkit.txn.spi.TwoPhaseProvider;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -32,8 +27,6 @@ import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentLinkedDeque;
-import java.util.function.BiFunction;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
@@ -135,10 +128,14 @@ public record PartOpener(PartSettings settings) {
             ParticipantType<Q, R> type,
             ParticipantSteps<Q, R> steps,
             Map<String, InquiryEndpoint> logs) {
-        Settings all = settings.of("participants");
         return ParticipantProvider.of(type.name(), steps)
                 .openParticipant(
-                        database, type, steps, all.withContext(all.context().below(type.name())), logs);
+                        database,
+                        type,
+                        steps,
+                        settings.of("participants"),
+                        settings.context("participants").below(type.name()),
+                        logs);
     }
 
     Prepared prepare(PartKey<?> key) {
@@ -153,9 +150,12 @@ public record PartOpener(PartSettings settings) {
         }
         Deque<Runnable> opened = new ConcurrentLinkedDeque<>();
         return PartProvider.orClose(opened, () -> {
-            Supplier<? extends AutoCloseable> starter =
-                    provider.prepare(own, settings.service().observer.guarded(), opened);
-            if (!(provider instanceof OneStepProvider)) {
+            Supplier<? extends AutoCloseable> starter = provider.prepare(
+                    own,
+                    settings.context(key.name()),
+                    settings.service().observer.guarded(),
+                    opened);
+            if (!(provider instanceof OutsideIds)) {
                 own.refuseUnread();
             }
             if (mayHaveMoved) {
@@ -168,37 +168,33 @@ public record PartOpener(PartSettings settings) {
     private PartProvider<?> provider(PartKey<?> key) {
         return switch (key.kind()) {
             case "locks" -> PartOpener::prepareLocks;
-            case "outbox" -> provider(OutboxProvider.class, "outbox", "txn-outbox", found -> found::open);
-            case "sagas" -> provider(SagaProvider.class, "saga", "txn-saga", found -> found::open);
-            case "two-phase" -> provider(TwoPhaseProvider.class, "two-phase commit", "txn-2pc", found -> found::open);
-            case "tcc" -> provider(TccProvider.class, "TCC", "txn-tcc", found -> found::open);
+            case "outbox" -> provider(OutboxProvider.class, "outbox", "txn-outbox");
+            case "sagas" -> provider(SagaProvider.class, "saga", "txn-saga");
+            case "two-phase" -> provider(TwoPhaseProvider.class, "two-phase commit", "txn-2pc");
+            case "tcc" -> provider(TccProvider.class, "TCC", "txn-tcc");
             default -> {
                 IdGeneratorProvider found =
                         generatorProvider(key.tag(), CommonSetting.ID_TYPE.get(settings.of(key.name())));
                 yield found instanceof PartProvider.OfIds ours
                         ? ours.forTag(key.tag())
-                        : new OneStepProvider((own, observer) -> found.begin(key.tag(), own, observer));
+                        : new OutsideIds(found, key.tag());
             }
         };
     }
 
     /** A lock client takes nothing until a lock is requested. */
-    private static Supplier<LockClient> prepareLocks(Settings own, CoordObserver observer, Deque<Runnable> opened) {
-        LockClient locks = LockSetting.URI.open(own, uri -> Locks.open(uri, own, observer));
+    private static Supplier<LockClient> prepareLocks(
+            Settings own, PartContext context, CoordObserver observer, Deque<Runnable> opened) {
+        LockClient locks = LockSetting.URI.open(own, uri -> LockOpener.open(uri, own, context, observer));
         opened.push(locks::close);
         return () -> locks;
     }
 
-    private static <P> PartProvider<?> provider(
-            Class<P> type,
-            String what,
-            String module,
-            Function<P, BiFunction<Settings, CoordObserver, AutoCloseable>> open) {
-        P found = ServiceLoader.load(type)
+    private static PartProvider<?> provider(Class<? extends PartProvider<?>> type, String what, String module) {
+        return ServiceLoader.load(type)
                 .findFirst()
                 .orElseThrow(() -> ServiceFiles.notFound(
                         type, "No " + what + " module is on the class path; " + ModuleVersions.add(module)));
-        return found instanceof PartProvider<?> ours ? ours : new OneStepProvider(open.apply(found));
     }
 
     private static IdGeneratorProvider generatorProvider(String tag, String type) {

@@ -21,18 +21,21 @@ public interface PartProvider<T extends AutoCloseable> {
      * @param opened gets a task for each opened object, which closes it. The started component runs them when it closes
      * @return starts the component
      */
-    Supplier<? extends T> prepare(Settings settings, CoordObserver observer, Deque<Runnable> opened);
+    Supplier<? extends T> prepare(
+            Settings settings, PartContext context, CoordObserver observer, Deque<Runnable> opened);
 
     /** An {@link IdGeneratorProvider} that opens in two steps. */
     interface OfIds {
         PartProvider<IdGenerator> forTag(String tag);
     }
 
-    /** Does both steps. */
+    /** Does both steps, for a component that the application opens by itself. */
     static <T extends AutoCloseable> T open(PartProvider<T> provider, Settings settings, CoordObserver observer) {
         Deque<Runnable> opened = new ConcurrentLinkedDeque<>();
         return orClose(
-                opened, () -> provider.prepare(settings, observer, opened).get());
+                opened,
+                () -> provider.prepare(settings, PartContext.alone(), observer, opened)
+                        .get());
     }
 
     /** Runs a step of the opening. If it fails in any way, closes what is open. */

@@ -44,7 +44,12 @@ public record PartSettings(ServiceDescription service, KitRuntime runtime, PartC
 
     /** Returns a context that belongs to no component yet. */
     public PartContext context() {
-        return new PartContext(this, "");
+        return context("");
+    }
+
+    /** Returns the context of a component such as {@code locks} or {@code ids.order}. */
+    PartContext context(String part) {
+        return new PartContext(this, part);
     }
 
     /**
@@ -165,7 +170,7 @@ public record PartSettings(ServiceDescription service, KitRuntime runtime, PartC
     public Settings of(String part) {
         Settings all = all();
         Settings named = part.startsWith(IDS) ? ofSequence(part) : all;
-        Settings own = named.below(part).withContext(new PartContext(this, part));
+        Settings own = named.below(part);
         Map<String, String> defaults = shared(all);
         if (part.equals("tcc") || part.equals("two-phase")) {
             defaults.put("home", home(part));

@@ -12,9 +12,9 @@ import io.coordkit.outbox.spi.DestinationProvider;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.sql.JdbcUrl;
 import io.coordkit.txn.TxnService;
+import io.coordkit.txn.internal.BranchEndpointProvider;
 import io.coordkit.txn.internal.TransportProvider;
 import io.coordkit.txn.spi.BranchEndpoint;
-import io.coordkit.txn.spi.BranchEndpointProvider;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -36,10 +36,10 @@ import org.jspecify.annotations.Nullable;
  */
 public record Peer(String name, String url, @Nullable Object client, Settings settings) {
     /** Passes each participant or destination of a component to code that opens its endpoint. */
-    public static void forEach(Settings part, String kind, Consumer<Peer> open) {
+    public static void forEach(Settings part, PartContext context, String kind, Consumer<Peer> open) {
         Settings addresses = part.below(kind);
         Settings endpoints = part.below("endpoints");
-        Map<String, Peer> peers = declared(part.context(), endpoints);
+        Map<String, Peer> peers = declared(context, endpoints);
         for (String name : addresses.keys()) {
             String url = address(addresses, name);
             peers.putIfAbsent(
@@ -78,7 +78,7 @@ public record Peer(String name, String url, @Nullable Object client, Settings se
     }
 
     /** Returns those that the code has declared, by name. */
-    static Map<String, Peer> declared(PartContext context, Settings endpoints) {
+    private static Map<String, Peer> declared(PartContext context, Settings endpoints) {
         ServiceDescription service = context.service();
         String part = context.part();
         if (part.equals("two-phase")) {
@@ -95,7 +95,7 @@ public record Peer(String name, String url, @Nullable Object client, Settings se
     }
 
     /** Returns the setting that would have the address, without {@code coordkit.}. */
-    static String key(String part, String name) {
+    private static String key(String part, String name) {
         return part + (part.equals("outbox") ? ".destinations." : ".participants.") + name;
     }
 

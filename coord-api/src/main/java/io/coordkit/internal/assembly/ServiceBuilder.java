@@ -12,7 +12,6 @@ import io.coordkit.outbox.internal.MessageLimits;
 import io.coordkit.saga.Saga;
 import io.coordkit.txn.ParticipantSteps;
 import io.coordkit.txn.ParticipantType;
-import io.coordkit.txn.internal.ParticipantProvider;
 import io.coordkit.txn.internal.TransportProvider;
 import java.util.ArrayList;
 import java.util.List;

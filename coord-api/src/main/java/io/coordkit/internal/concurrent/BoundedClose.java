@@ -1,6 +1,5 @@
 package io.coordkit.internal.concurrent;
 
-import io.coordkit.time.Uninterruptibly;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;

@@ -2,7 +2,6 @@ package io.coordkit.internal.concurrent;
 
 import io.coordkit.CoordException;
 import io.coordkit.internal.logging.LogText;
-import io.coordkit.time.Uninterruptibly;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

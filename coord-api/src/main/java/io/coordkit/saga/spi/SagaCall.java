@@ -2,7 +2,7 @@ package io.coordkit.saga.spi;
 
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.Payload;
-import io.coordkit.txn.spi.TxnNames;
+import io.coordkit.txn.internal.TxnNames;
 import java.time.Instant;
 import java.util.List;
 import java.util.Objects;

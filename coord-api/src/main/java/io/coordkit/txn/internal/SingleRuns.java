@@ -6,7 +6,6 @@ import io.coordkit.txn.OutcomeUnknownException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnService;
 import io.coordkit.txn.TxnStatus;
-import io.coordkit.txn.spi.TxnNames;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;

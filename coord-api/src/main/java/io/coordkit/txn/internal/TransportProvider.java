@@ -5,7 +5,6 @@ import io.coordkit.config.Settings;
 import io.coordkit.outbox.Destination;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.spi.BranchEndpoint;
-import io.coordkit.txn.spi.BranchEndpointProvider;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import java.io.IOException;
 import java.net.InetSocketAddress;

@@ -1,7 +1,6 @@
 package io.coordkit.txn.internal;
 
 import io.coordkit.CoordException;
-import io.coordkit.config.Settings;
 import io.coordkit.txn.TxnStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -12,16 +11,6 @@ import org.jspecify.annotations.Nullable;
 
 /** What operators do with the databases of two-phase commit. Thread-safe. */
 public interface XaAccess {
-    /** Opens the databases for a process that runs no coordinator. */
-    interface Provider {
-        /**
-         * Does not connect yet, and keeps no connection open.
-         *
-         * @param settings those below {@code coordkit.two-phase}
-         */
-        XaAccess access(Settings settings, LogAccess log);
-    }
-
     /**
      * A prepared branch.
      *

@@ -2,6 +2,7 @@ package io.coordkit.txn.spi;
 
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.SecretMasking;
+import io.coordkit.txn.internal.TxnNames;
 import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.LoggerFactory;

@@ -1,5 +1,6 @@
 package io.coordkit.txn.spi;
 
+import io.coordkit.txn.internal.TxnNames;
 import java.util.Objects;
 import java.util.regex.Pattern;
 

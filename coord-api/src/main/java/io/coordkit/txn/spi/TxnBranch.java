@@ -1,6 +1,7 @@
 package io.coordkit.txn.spi;
 
 import io.coordkit.txn.Payload;
+import io.coordkit.txn.internal.TxnNames;
 
 /**
  * One participant's part of a transaction, as the log stores it. Immutable.

@@ -3,6 +3,7 @@ package io.coordkit.txn.spi;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.AbortCode;
+import io.coordkit.txn.internal.TxnNames;
 import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;

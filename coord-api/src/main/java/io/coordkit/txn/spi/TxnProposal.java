@@ -1,5 +1,6 @@
 package io.coordkit.txn.spi;
 
+import io.coordkit.txn.internal.TxnNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;

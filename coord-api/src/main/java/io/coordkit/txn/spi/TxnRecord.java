@@ -1,6 +1,7 @@
 package io.coordkit.txn.spi;
 
 import io.coordkit.txn.TxnState;
+import io.coordkit.txn.internal.TxnNames;
 import java.time.Instant;
 import java.util.List;
 

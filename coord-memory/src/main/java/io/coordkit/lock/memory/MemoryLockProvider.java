@@ -4,6 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.Setting;
 import io.coordkit.config.internal.StoreSetting;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
@@ -20,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * store. The setting {@code era-file} names the file that counts the starts of the store; see {@link MemoryLocks}. All
  * clients of a store must use the same file.
  */
-public final class MemoryLockProvider implements LockBackendProvider {
+class MemoryLockProvider extends PartContext.Aware implements LockBackendProvider {
     /**
      * The stores of this JVM, by name. They are kept until the JVM ends. Otherwise, a store would begin with low tokens
      * again after its last client was closed.
@@ -29,8 +30,8 @@ public final class MemoryLockProvider implements LockBackendProvider {
 
     private record Shared(MemoryLocks locks, @Nullable Path eraFile) {}
 
-    /** Called by {@link java.util.ServiceLoader}. */
-    public MemoryLockProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends MemoryLockProvider {}
 
     @Override
     public Set<String> schemes() {
@@ -48,7 +49,7 @@ public final class MemoryLockProvider implements LockBackendProvider {
                 .find(settings)
                 .map(file -> Path.of(file).toAbsolutePath().normalize())
                 .orElse(null);
-        if (settings.context().isCheck()) {
+        if (context().isCheck()) {
             return start(name, null).backend(); // the file counts real starts only
         }
         String eraKey = StoreSetting.ERA_FILE.name();

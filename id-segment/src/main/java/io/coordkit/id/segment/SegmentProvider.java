@@ -8,12 +8,13 @@ import io.coordkit.id.IdGenerator;
 import io.coordkit.id.IdGeneratorProvider;
 import io.coordkit.id.IdTags;
 import io.coordkit.id.RangeAllocator;
-import io.coordkit.id.RangeAllocators;
 import io.coordkit.id.internal.CounterSource;
+import io.coordkit.id.internal.IdStores;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.IdViews;
 import io.coordkit.id.internal.RangeCounter;
 import io.coordkit.id.internal.SharedStores;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.assembly.PartProvider;
 import io.coordkit.internal.concurrent.LazyStoreConnection;
 import io.coordkit.internal.logging.LogText;
@@ -30,10 +31,10 @@ import java.util.function.Supplier;
  * Creates generators of type {@code segment}, see {@link SegmentIds}. The generators of one application
  * share a {@link RangeAllocator} if their settings for the store are equal. It is closed with the last of them.
  */
-public final class SegmentProvider implements IdGeneratorProvider, IdViews.Provider, PartProvider.OfIds {
+class SegmentProvider implements IdGeneratorProvider, IdViews.Provider, PartProvider.OfIds {
 
-    /** Called by {@link java.util.ServiceLoader}. */
-    public SegmentProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends SegmentProvider {}
 
     @Override
     public String type() {
@@ -45,22 +46,21 @@ public final class SegmentProvider implements IdGeneratorProvider, IdViews.Provi
         return PartProvider.open(forTag(tag), settings, observer);
     }
 
-    /** Internal: applications should not call this method. */
     @Override
     public PartProvider<IdGenerator> forTag(String tag) {
-        return (settings, observer, opened) -> explained(tag, () -> {
+        return (settings, context, observer, opened) -> explained(tag, () -> {
             IdTags.require(tag);
             SegmentOptions options = SegmentOptions.of(settings);
             Optional<Integer> digits = SegmentSetting.DAILY_DIGITS.find(settings);
             ZoneId zone = SegmentSetting.ZONE.convert(settings, SegmentProvider::zone);
             Settings ofStore = ofStore(settings, digits);
-            SharedStores.Use<SharedStore> use = SharedStore.join(ofStore, () -> allocator(ofStore));
+            SharedStores.Use<SharedStore> use = SharedStore.join(ofStore, context, () -> allocator(ofStore, context));
             opened.push(use.leave());
-            if (!use.opener().equals(ofStore.context()) && use.store().allocator() instanceof CounterSource source) {
+            if (!use.opener().equals(context) && use.store().allocator() instanceof CounterSource source) {
                 source.prepareFurtherSequence();
             }
-            Segments segments = Segments.on(
-                    use.store(), options, new NewSequenceLog(tag, settings.context(), observer), use.leave());
+            Segments segments =
+                    Segments.on(use.store(), options, new NewSequenceLog(tag, context, observer), use.leave());
             opened.push(segments::close);
             Supplier<IdGenerator> ids =
                     () -> digits.map(count -> segments.daily(tag, zone, count)).orElseGet(() -> segments.ids(tag));
@@ -76,12 +76,11 @@ public final class SegmentProvider implements IdGeneratorProvider, IdViews.Provi
         }
     }
 
-    /** For Coordkit's tools. Not for applications: this method may change in any release. */
     @Override
-    public IdView view(String tag, Settings settings) {
+    public IdView view(String tag, Settings settings, PartContext context) {
         Optional<Integer> digits = SegmentSetting.DAILY_DIGITS.find(settings);
         LazyStoreConnection<RangeAllocator> store =
-                new LazyStoreConnection<>(() -> allocator(ofStore(settings, digits)), RangeAllocator::close);
+                new LazyStoreConnection<>(() -> allocator(ofStore(settings, digits), context), RangeAllocator::close);
         Function<String, IdView> viewOf =
                 name -> new SegmentView(name, () -> RangeCounter.of(store.get(), name), Optional.empty(), store::close);
         if (digits.isEmpty()) {
@@ -95,9 +94,9 @@ public final class SegmentProvider implements IdGeneratorProvider, IdViews.Provi
                 store::close);
     }
 
-    private static RangeAllocator allocator(Settings settings) {
+    private static RangeAllocator allocator(Settings settings, PartContext context) {
         Setting<String> store = SegmentSetting.STORE.orAlias(settings, SegmentSetting.JDBC_URL);
-        return store.open(settings, uri -> RangeAllocators.open(uri, settings));
+        return store.open(settings, uri -> new IdStores(context).ranges(uri, settings));
     }
 
     private static Settings ofStore(Settings settings, Optional<Integer> digits) {

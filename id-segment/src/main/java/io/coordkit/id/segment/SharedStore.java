@@ -37,14 +37,14 @@ record SharedStore(RangeAllocator allocator, FetchExecutor executor, String open
             .collect(Collectors.toUnmodifiableSet());
 
     /** Opens the store that the settings of a sequence name, unless another sequence has it open. */
-    static SharedStores.Use<SharedStore> join(Settings settings, Supplier<RangeAllocator> opening) {
-        PartContext context = settings.context();
+    static SharedStores.Use<SharedStore> join(
+            Settings settings, PartContext context, Supplier<RangeAllocator> opening) {
         Supplier<SharedStore> own = () -> new SharedStore(opening.get(), FetchExecutor.shared(), context.part());
         Map<String, String> ofStore = ofStore(settings);
         // Several databases connect later, and then report their tables only for the sequence that has opened them.
         ofStore.computeIfPresent(SegmentSetting.DATABASES.name(), (key, count) -> count + " of " + context.part());
         SharedStores.Use<SharedStore> use =
-                SharedStores.join(settings, ofStore, SharedStore.class, own, SharedStore::close);
+                SharedStores.join(settings, context, ofStore, SharedStore.class, own, SharedStore::close);
         context.below("floor").usesStoresOf(use.opener().below("floor"));
         use.store().executor.addGenerator();
         return use;

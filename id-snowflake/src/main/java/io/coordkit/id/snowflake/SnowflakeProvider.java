@@ -8,8 +8,10 @@ import io.coordkit.id.IdGeneratorProvider;
 import io.coordkit.id.IdTags;
 import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.WorkerLeases;
+import io.coordkit.id.internal.IdStores;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.IdViews;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.assembly.PartProvider;
 import io.coordkit.internal.concurrent.LazyStoreConnection;
 import io.coordkit.internal.logging.LogText;
@@ -20,10 +22,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /** Creates generators of type {@code snowflake}, see {@link SnowflakeIds}. */
-public final class SnowflakeProvider implements IdGeneratorProvider, IdViews.Provider, PartProvider.OfIds {
+class SnowflakeProvider implements IdGeneratorProvider, IdViews.Provider, PartProvider.OfIds {
 
-    /** Called by {@link java.util.ServiceLoader}. */
-    public SnowflakeProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends SnowflakeProvider {}
 
     @Override
     public String type() {
@@ -42,29 +44,27 @@ public final class SnowflakeProvider implements IdGeneratorProvider, IdViews.Pro
         return PartProvider.open(forTag(tag), settings, observer);
     }
 
-    /** Internal: applications should not call this method. */
     @Override
     public PartProvider<IdGenerator> forTag(String tag) {
-        return (settings, observer, opened) -> explained(tag, () -> {
+        return (settings, context, observer, opened) -> explained(tag, () -> {
             IdTags.require(tag);
             SnowflakeOptions options = options(settings);
-            WorkerStore store = store(settings, options.layout());
+            WorkerStore store = store(settings, context, options.layout());
             opened.push(store.release());
-            if (settings.context().isCheck()) {
+            if (context.isCheck()) {
                 options.requireTime(Instant.now()); // a start takes the time from the store
             }
             return () -> explained(tag, () -> SnowflakeIds.begin(tag, store, options, observer));
         });
     }
 
-    /** For Coordkit's tools. Not for applications: this method may change in any release. */
     @Override
-    public IdView view(String tag, Settings settings) {
+    public IdView view(String tag, Settings settings, PartContext context) {
         SnowflakeOptions options = options(settings);
         LazyStoreConnection<WorkerLeaseSource> source = new LazyStoreConnection<>(
                 () -> SnowflakeSetting.WORKER_STORE
                         .find(settings)
-                        .map(store -> WorkerLeases.open(store, settings))
+                        .map(store -> new IdStores(context).workers(store, settings))
                         .orElseGet(() -> WorkerLeases.fixed(0)), // no store knows such worker IDs
                 WorkerLeaseSource::close);
         return new SnowflakeView(tag, options, Optional.empty(), source, source::close);
@@ -102,14 +102,14 @@ public final class SnowflakeProvider implements IdGeneratorProvider, IdViews.Pro
         }
     }
 
-    private static WorkerStore store(Settings settings, SnowflakeLayout layout) {
+    private static WorkerStore store(Settings settings, PartContext context, SnowflakeLayout layout) {
         Optional<String> store = SnowflakeSetting.WORKER_STORE.find(settings);
         if (store.isPresent()) {
             if (SnowflakeSetting.WORKER.find(settings).isPresent()) {
                 throw new ConfigurationException(SnowflakeSetting.WORKER.key(settings)
                         + ": set either worker or worker-store, not both. A worker store chooses the number itself");
             }
-            return SnowflakeSetting.WORKER_STORE.open(settings, uri -> WorkerStore.join(uri, settings));
+            return SnowflakeSetting.WORKER_STORE.open(settings, uri -> WorkerStore.join(uri, settings, context));
         }
         return WorkerStore.of(fixed(settings, layout));
     }

@@ -3,8 +3,9 @@ package io.coordkit.id.snowflake;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.SnowflakeSetting;
 import io.coordkit.id.WorkerLeaseSource;
-import io.coordkit.id.WorkerLeases;
+import io.coordkit.id.internal.IdStores;
 import io.coordkit.id.internal.SharedStores;
+import io.coordkit.internal.assembly.PartContext;
 import java.util.Map;
 
 /**
@@ -21,18 +22,19 @@ record WorkerStore(WorkerLeaseSource source, Heartbeat heartbeat, Runnable relea
 
     /**
      * Connects to a store, unless another sequence has done so; see {@link SharedStores}. Throws as
-     * {@link WorkerLeases#open}.
+     * {@link IdStores}.
      *
      * @param settings those of the sequence. The generator has read its own, so the unread ones are for the store
      */
-    static WorkerStore join(String uri, Settings settings) {
+    static WorkerStore join(String uri, Settings settings, PartContext context) {
         Map<String, String> ofStore = settings.unread();
         ofStore.put(SnowflakeSetting.WORKER_STORE.name(), uri);
         SharedStores.Use<WorkerStore> use = SharedStores.join(
                 settings,
+                context,
                 ofStore,
                 WorkerStore.class,
-                () -> of(WorkerLeases.open(uri, settings)),
+                () -> of(new IdStores(context).workers(uri, settings)),
                 store -> store.source.close());
         return new WorkerStore(use.store().source, use.store().heartbeat, use.leave());
     }

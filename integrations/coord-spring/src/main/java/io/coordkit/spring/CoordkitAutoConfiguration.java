@@ -31,7 +31,6 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnSingleCandidate;
-import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Import;
@@ -49,7 +48,6 @@ import org.springframework.util.ClassUtils;
  * beans.
  */
 @AutoConfiguration
-@EnableConfigurationProperties(CoordkitProperties.class)
 @Import({IdRegistrar.class, LifecycleConfiguration.class, LockedConfiguration.class})
 @ImportRuntimeHints(NativeHints.class)
 public class CoordkitAutoConfiguration {
@@ -124,10 +122,11 @@ public class CoordkitAutoConfiguration {
     @Bean
     @ConditionalOnCoordkit
     @ConditionalOnSingleCandidate(LockClient.class)
-    StoreHealth coordkitStoreHealth(LockClient locks, CoordkitProperties properties) {
-        CoordkitProperties.Locks settings = properties.locks();
-        Duration ttl = settings == null ? null : settings.ttl();
-        return new StoreHealth(locks, ttl == null ? LockOptions.DEFAULTS.ttl() : ttl, System::nanoTime);
+    StoreHealth coordkitStoreHealth(LockClient locks, Environment environment) {
+        Duration ttl = Binder.get(environment)
+                .bind("coordkit.locks.ttl", Duration.class)
+                .orElse(LockOptions.DEFAULTS.ttl());
+        return new StoreHealth(locks, ttl, System::nanoTime);
     }
 
     @Bean

@@ -26,7 +26,7 @@ import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
  * {@code management.endpoint.coordkit.access} to {@code unrestricted}.
  */
 @Endpoint(id = "coordkit", defaultAccess = Access.READ_ONLY)
-public final class CoordkitEndpoint {
+final class CoordkitEndpoint {
     private static final int MAX_ENTRIES = 100;
 
     private final ObjectProvider<LockClient> locks;

@@ -11,7 +11,7 @@ import org.springframework.context.annotation.Bean;
 @ConditionalOnClass(ConditionalOnAvailableEndpoint.class)
 @ConditionalOnAvailableEndpoint(endpoint = CoordkitEndpoint.class)
 @ConditionalOnCoordkit
-public class EndpointAutoConfiguration {
+class EndpointAutoConfiguration {
 
     @Bean
     CoordkitEndpoint coordkitEndpoint(BeanFactory beans) {

@@ -13,7 +13,7 @@ import org.springframework.integration.support.locks.LockRegistry;
 @ConditionalOnClass(LockRegistry.class)
 @ConditionalOnSingleCandidate(LockClient.class)
 @ConditionalOnCoordkit
-public class IntegrationAutoConfiguration {
+class IntegrationAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean(LockRegistry.class)

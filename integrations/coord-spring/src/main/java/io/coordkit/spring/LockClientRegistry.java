@@ -9,7 +9,7 @@ import org.springframework.integration.support.locks.LockRegistry;
  * the name of the lock. With Spring Integration 7, each lock is a {@code DistributedLock}, whose TTL is a
  * {@linkplain io.coordkit.lock.Mutex#withLease lease}. Without a TTL, the watchdog renews the lock. Thread-safe.
  */
-public final class LockClientRegistry implements LockRegistry {
+final class LockClientRegistry implements LockRegistry {
     private final LockClient locks;
 
     /** Uses this client, which the caller closes. */

@@ -18,7 +18,7 @@ import org.springframework.context.annotation.Bean;
         })
 @ConditionalOnBean(MeterRegistry.class)
 @ConditionalOnCoordkit
-public class MetricsAutoConfiguration {
+class MetricsAutoConfiguration {
 
     @Bean
     @ConditionalOnMissingBean

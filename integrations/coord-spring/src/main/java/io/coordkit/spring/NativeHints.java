@@ -81,9 +81,5 @@ final class NativeHints implements RuntimeHintsRegistrar {
                         classLoader,
                         SpringDataRedis.FACTORY,
                         type -> type.withMethod(SpringDataRedis.CREATE_CLIENT, List.of(), ExecutableMode.INVOKE));
-        hints.reflection().registerType(CoordkitProperties.class, MemberCategory.INVOKE_PUBLIC_METHODS);
-        for (Class<?> part : CoordkitProperties.class.getDeclaredClasses()) {
-            hints.reflection().registerType(part, MemberCategory.INVOKE_PUBLIC_METHODS);
-        }
     }
 }

@@ -7,7 +7,6 @@ import io.coordkit.CoordkitConfig;
 import io.coordkit.hibernate.GeneratedId;
 import io.coordkit.id.IdGenerator;
 import io.coordkit.spring.CoordkitAutoConfiguration;
-import io.coordkit.spring.HibernateIdsAutoConfiguration;
 import jakarta.persistence.Entity;
 import jakarta.persistence.EntityManagerFactory;
 import jakarta.persistence.Id;
@@ -23,6 +22,7 @@ import org.springframework.boot.test.context.runner.ApplicationContextRunner;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
+import org.springframework.util.ClassUtils;
 
 /** {@link GeneratedId} with an entity manager factory that the application defines. */
 @Tag("extended")
@@ -45,7 +45,8 @@ class OwnEntityManagerFactoryTest {
 
     private static ApplicationContextRunner spring() {
         return new ApplicationContextRunner()
-                .withConfiguration(AutoConfigurations.of(HibernateIdsAutoConfiguration.class))
+                .withConfiguration(AutoConfigurations.of(
+                        ClassUtils.resolveClassName("io.coordkit.spring.HibernateIdsAutoConfiguration", null)))
                 .withBean(LocalContainerEntityManagerFactoryBean.class, () -> {
                     LocalContainerEntityManagerFactoryBean factory = new LocalContainerEntityManagerFactoryBean();
                     factory.setJpaVendorAdapter(new HibernateJpaVendorAdapter());

@@ -79,7 +79,7 @@ class ApplicationTestsTest {
             IdGenerator ids = Objects.requireNonNull(test.ids);
             assertThat(ids.tag()).isEqualTo("order");
             assertThat(ids.next()).isPositive().isLessThan(ids.next());
-            assertThat(manager.getTestContext().getApplicationContext().getBeansOfType(CoordkitProperties.class))
+            assertThat(manager.getTestContext().getApplicationContext().getBeansOfType(CoordkitAutoConfiguration.class))
                     .hasSize(type == Slice.class ? 0 : 1);
         } finally {
             manager.getTestContext().markApplicationContextDirty(null);

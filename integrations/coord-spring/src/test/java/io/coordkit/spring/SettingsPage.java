@@ -21,7 +21,7 @@ import java.util.stream.Collectors;
 public final class SettingsPage {
     private static final String PAGE = "docs/reference/settings.md";
     private static final String METADATA =
-            "integrations/coord-spring/src/main/resources/META-INF/additional-spring-configuration-metadata.json";
+            "integrations/coord-spring/src/main/resources/META-INF/spring-configuration-metadata.json";
     private static final Pattern TABLE = Pattern.compile("(?m)^(\\| Key .*\n.*\n)(\\|.*\n)*");
     private static final String MAP = "java.util.Map<java.lang.String,java.lang.String>";
     private static final Pattern CODE = Pattern.compile("`([^`]+)`");
@@ -33,12 +33,12 @@ public final class SettingsPage {
 
     private SettingsPage() {}
 
-    static String javaType(Setting<?> setting) {
+    private static String javaType(Setting<?> setting) {
         return JAVA_TYPES.getOrDefault(setting.help().type(), "java.lang.String");
     }
 
     /** The meaning without Markdown. */
-    static String description(Setting<?> setting) {
+    private static String description(Setting<?> setting) {
         return setting.help()
                 .meaning()
                 .replaceAll("\\[([^]]+)]\\([^)]+\\)", "$1")
@@ -86,21 +86,25 @@ public final class SettingsPage {
         return ("| " + String.join(" | ", cells) + " |\n").replace("  ", " ");
     }
 
-    /** Spring's format has no place for keys with a name in the middle. Editors find them in CoordkitProperties. */
+    /** Spring's format has no place for keys with a name in the middle. So they are described at the map that has the names. */
     private static String metadata() {
         List<String> properties = new ArrayList<>();
         List<String> hints = new ArrayList<>();
+        Map<String, List<String>> inMaps = new LinkedHashMap<>();
         DeclaredSettings.all().forEach((key, row) -> {
             if (!key.contains("<")) {
                 properties.add(property(key, javaType(row), row));
                 hints.addAll(hint(key, row.help()));
             } else if (key.indexOf('>') == key.length() - 1) {
-                if (key.matches("coordkit\\.(outbox|sagas)\\..*")) { // CoordkitProperties lacks these parts
-                    properties.add(property(key.replaceFirst("\\.<.*", ""), MAP, row));
-                }
+                properties.add(property(key.replaceFirst("\\.<.*", ""), MAP, row));
                 hints.addAll(hint(key.replaceFirst("<.*", "values"), row.help()));
+            } else {
+                String[] mapAndRest = key.split("\\.(?=<)", 2);
+                inMaps.computeIfAbsent(mapAndRest[0], first -> new ArrayList<>())
+                        .add(mapAndRest[1] + ": " + sentences(row));
             }
         });
+        inMaps.forEach((key, rows) -> properties.add(property(key, MAP, "", String.join(" ", rows))));
         return "{\n  \"properties\": [\n    " + String.join(",\n    ", properties) + "\n  ],\n  \"hints\": [\n    "
                 + String.join(",\n    ", hints) + "\n  ]\n}\n";
     }
@@ -109,9 +113,16 @@ public final class SettingsPage {
         String value = String.valueOf(row.defaultText());
         boolean isValue = row.help().byDefault().equals("`" + value + "`");
         String json = row.help().type().matches("number|boolean") ? value : quoted(value);
-        return "{\"name\": " + quoted(key) + ", \"type\": " + quoted(type)
-                + (isValue ? ", \"defaultValue\": " + json : "")
-                + ", \"description\": " + quoted(description(row).replaceFirst("(?<!\\.)$", ".")) + "}";
+        return property(key, type, isValue ? ", \"defaultValue\": " + json : "", sentences(row));
+    }
+
+    private static String property(String key, String type, String defaultValue, String description) {
+        return "{\"name\": " + quoted(key) + ", \"type\": " + quoted(type) + defaultValue + ", \"description\": "
+                + quoted(description) + "}";
+    }
+
+    private static String sentences(Setting<?> row) {
+        return description(row).replaceFirst("(?<!\\.)$", ".");
     }
 
     private static List<String> hint(String key, Setting.Help row) {

@@ -16,7 +16,6 @@ import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.net.Socket;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
@@ -24,8 +23,6 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
-import org.springframework.boot.context.properties.bind.Binder;
-import org.springframework.boot.context.properties.source.MapConfigurationPropertySource;
 import org.springframework.boot.diagnostics.FailureAnalysis;
 import org.springframework.boot.diagnostics.FailureAnalyzer;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
@@ -148,24 +145,6 @@ class StarterMistakesTest {
                     assertThat(context).hasNotFailed();
                     assertThat(new CoordkitEndpoint(context).show()).doesNotContainKey("locks");
                 });
-    }
-
-    @Test
-    void textOfTheProperties_hidesTheirSecrets() {
-        Map<String, String> properties = Map.of(
-                "coordkit.locks.uri", "redis://:hunter2@cache",
-                "coordkit.locks.keystore-password", "hunter2",
-                "coordkit.ids.order.worker-password", "hunter2",
-                "coordkit.tcc.log", "jdbc:postgresql://db/shop?password=hunter2",
-                "coordkit.tcc.participants.stock", "https://shop:hunter2@stock",
-                "coordkit.tcc.endpoints.secret", "hunter2",
-                "coordkit.two-phase.password", "hunter2",
-                "coordkit.two-phase.databases.orders.password", "hunter2");
-        assertThat(new Binder(new MapConfigurationPropertySource(properties))
-                        .bindOrCreate("coordkit", CoordkitProperties.class)
-                        .toString())
-                .doesNotContain("hunter2")
-                .contains("@cache", "db/shop", "@stock", "orders=Database[password=***]");
     }
 
     @Test

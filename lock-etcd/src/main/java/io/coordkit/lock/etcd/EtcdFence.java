@@ -1,7 +1,7 @@
 package io.coordkit.lock.etcd;
 
-import io.coordkit.lock.FenceMark;
 import io.coordkit.lock.Hold;
+import io.coordkit.lock.internal.FenceMark;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;

@@ -12,10 +12,10 @@ import java.util.Set;
  * Connects lock clients to etcd. This provider handles URIs that begin with {@code etcd} or {@code etcds}.
  * {@link EtcdLocks} describes the settings.
  */
-public final class EtcdLockProvider implements LockBackendProvider {
+class EtcdLockProvider implements LockBackendProvider {
 
-    /** Called by {@link java.util.ServiceLoader}. */
-    public EtcdLockProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends EtcdLockProvider {}
 
     @Override
     public Set<String> schemes() {

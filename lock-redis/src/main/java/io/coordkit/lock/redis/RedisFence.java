@@ -2,8 +2,8 @@ package io.coordkit.lock.redis;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.internal.logging.LogText;
-import io.coordkit.lock.FenceMark;
 import io.coordkit.lock.Hold;
+import io.coordkit.lock.internal.FenceMark;
 import io.coordkit.redis.RedisAccess;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.internal.RedisFailure;

@@ -2,8 +2,8 @@ package io.coordkit.lock.redis;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.config.Settings;
-import io.coordkit.config.TlsSettings;
 import io.coordkit.config.internal.KeyPrefix;
+import io.coordkit.config.internal.TlsSettings;
 import io.coordkit.redis.internal.ConnectionOptions;
 import io.coordkit.redis.internal.PrefixedConnection;
 import io.coordkit.redis.internal.RedisAddress;

@@ -3,6 +3,7 @@ package io.coordkit.lock.redis;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.config.internal.StoreSetting;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
 import io.coordkit.redis.internal.PrefixedConnection;
@@ -17,10 +18,10 @@ import java.util.Set;
  * Connects lock clients to Redis. This provider handles URIs that begin with {@code redis} or {@code rediss}.
  * {@link RedisLocks} describes the URIs and the settings.
  */
-public final class RedisLockProvider implements LockBackendProvider {
+class RedisLockProvider extends PartContext.Aware implements LockBackendProvider {
 
-    /** Called by {@link java.util.ServiceLoader}. */
-    public RedisLockProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends RedisLockProvider {}
 
     @Override
     public Set<String> schemes() {
@@ -29,7 +30,7 @@ public final class RedisLockProvider implements LockBackendProvider {
 
     @Override
     public LockBackend open(URI uri, Settings settings) {
-        boolean readOnly = settings.context().isReadOnly();
+        boolean readOnly = context().isReadOnly();
         int replicaAcks = StoreSetting.REPLICA_ACKS.get(settings);
         return RedisLockOpener.open(
                 RedisAddress.of(uri),

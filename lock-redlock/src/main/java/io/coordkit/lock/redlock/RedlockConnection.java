@@ -1,8 +1,8 @@
 package io.coordkit.lock.redlock;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.config.TlsSettings;
 import io.coordkit.config.internal.KeyPrefix;
+import io.coordkit.config.internal.TlsSettings;
 import io.coordkit.redis.internal.ConnectionOptions;
 import io.coordkit.redis.internal.PrefixedConnection;
 import io.coordkit.redis.internal.RedisAddress;

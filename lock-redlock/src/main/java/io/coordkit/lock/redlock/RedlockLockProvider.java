@@ -1,11 +1,12 @@
 package io.coordkit.lock.redlock;
 
 import io.coordkit.config.Settings;
-import io.coordkit.config.TlsSettings;
 import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.config.internal.LockSetting;
 import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.config.internal.TlsKeys;
+import io.coordkit.config.internal.TlsSettings;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
 import io.coordkit.redis.internal.RedisAddress;
@@ -20,10 +21,10 @@ import java.util.Set;
  * Connects lock clients to several independent Redis servers (Redlock). This provider handles URIs that begin with
  * {@code redlock} or {@code redlocks}. {@link RedlockLocks} describes the URIs and the settings.
  */
-public final class RedlockLockProvider implements LockBackendProvider {
+class RedlockLockProvider extends PartContext.Aware implements LockBackendProvider {
 
-    /** Called by {@link java.util.ServiceLoader}. */
-    public RedlockLockProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends RedlockLockProvider {}
 
     @Override
     public Set<String> schemes() {
@@ -53,6 +54,6 @@ public final class RedlockLockProvider implements LockBackendProvider {
                 tls,
                 KeyPrefix.of(settings, ""),
                 RedisClients.chosen(settings, ""),
-                !settings.context().isReadOnly());
+                !context().isReadOnly());
     }
 }

@@ -1,8 +1,8 @@
 package io.coordkit.lock.redlock;
 
 import io.coordkit.config.Settings;
-import io.coordkit.config.TlsSettings;
 import io.coordkit.config.internal.KeyPrefix;
+import io.coordkit.config.internal.TlsSettings;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.LockRuntime;

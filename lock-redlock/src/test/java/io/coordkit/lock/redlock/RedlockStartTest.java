@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
-import io.coordkit.config.TlsSettings;
+import io.coordkit.config.internal.TlsSettings;
 import io.coordkit.lock.Locks;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.testkit.ChildJvm;

@@ -3,7 +3,7 @@ package io.coordkit.lock.redlock;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.coordkit.config.TlsSettings;
+import io.coordkit.config.internal.TlsSettings;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;

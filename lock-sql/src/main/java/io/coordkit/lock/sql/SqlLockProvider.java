@@ -2,6 +2,7 @@ package io.coordkit.lock.sql;
 
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreSetting;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.jdbc.internal.source.DriverLogin;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
@@ -14,10 +15,10 @@ import javax.sql.DataSource;
  * Connects lock clients to a SQL database. This provider handles URIs that begin with {@code jdbc}. {@link SqlLocks}
  * describes the settings.
  */
-public final class SqlLockProvider implements LockBackendProvider {
+class SqlLockProvider extends PartContext.Aware implements LockBackendProvider {
 
-    /** Called by {@link java.util.ServiceLoader}. */
-    public SqlLockProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends SqlLockProvider {}
 
     @Override
     public Set<String> schemes() {
@@ -33,14 +34,14 @@ public final class SqlLockProvider implements LockBackendProvider {
     @Override
     public LockBackend open(String uri, Settings settings) {
         return new SqlLockBackend(SqlDatabase.connect(
-                uri, DriverLogin.of(settings, "", uri), StoreSetting.SCHEMA.find(settings), settings.context()));
+                uri, DriverLogin.of(settings, "", uri), StoreSetting.SCHEMA.find(settings), context()));
     }
 
     @Override
     public Optional<LockBackend> using(Object client, Settings settings) {
         return client instanceof DataSource dataSource
-                ? Optional.of(new SqlLockBackend(
-                        SqlDatabase.open(dataSource, StoreSetting.SCHEMA.find(settings), settings.context())))
+                ? Optional.of(
+                        new SqlLockBackend(SqlDatabase.open(dataSource, StoreSetting.SCHEMA.find(settings), context())))
                 : Optional.empty();
     }
 }

@@ -91,16 +91,15 @@ final class ZooKeeperLockBackend implements LockBackend {
     }
 
     /** Returns a backend with a connection of its own, whose session timeout is the TTL. */
-    static ZooKeeperLockBackend open(ZooKeeperAddress address, Duration ttl, Settings settings) {
+    static ZooKeeperLockBackend open(ZooKeeperAddress address, Duration ttl, Settings settings, boolean isInspected) {
         KeyPrefix prefix = KeyPrefix.of(settings, "");
         return ZooKeeperConnection.open(
                 address,
                 ttl,
                 settings,
                 "",
-                own -> settings.context().isReadOnly()
-                        ? inspecting(own, ttl, prefix)
-                        : over(own.curator(), ttl, prefix, own::close));
+                isInspected,
+                own -> isInspected ? inspecting(own, ttl, prefix) : over(own.curator(), ttl, prefix, own::close));
     }
 
     private static ZooKeeperLockBackend inspecting(ZooKeeperConnection own, Duration ttl, KeyPrefix prefix) {

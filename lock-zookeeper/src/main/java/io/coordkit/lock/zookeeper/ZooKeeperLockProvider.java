@@ -3,6 +3,7 @@ package io.coordkit.lock.zookeeper;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.config.internal.LockSetting;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
 import io.coordkit.zookeeper.internal.ZooKeeperAddress;
@@ -17,10 +18,10 @@ import org.apache.curator.framework.CuratorFramework;
  * {@link ZooKeeperLocks} describes the settings. The session timeout is the value of {@code ttl}, a setting of all lock
  * clients.
  */
-public final class ZooKeeperLockProvider implements LockBackendProvider {
+class ZooKeeperLockProvider extends PartContext.Aware implements LockBackendProvider {
 
-    /** Called by {@link java.util.ServiceLoader}. */
-    public ZooKeeperLockProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends ZooKeeperLockProvider {}
 
     @Override
     public Set<String> schemes() {
@@ -29,7 +30,8 @@ public final class ZooKeeperLockProvider implements LockBackendProvider {
 
     @Override
     public LockBackend open(URI uri, Settings settings) {
-        return ZooKeeperLockBackend.open(ZooKeeperAddress.of(uri), ttl(settings), settings);
+        return ZooKeeperLockBackend.open(
+                ZooKeeperAddress.of(uri), ttl(settings), settings, context().isReadOnly());
     }
 
     @Override

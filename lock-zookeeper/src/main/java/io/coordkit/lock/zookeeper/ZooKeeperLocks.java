@@ -152,7 +152,7 @@ public final class ZooKeeperLocks {
      */
     public static LockClient connect(String uri, LockOptions options, CoordObserver observer) {
         return Locks.on(
-                ZooKeeperLockBackend.open(ZooKeeperAddress.parse(uri), options.ttl(), Settings.NONE),
+                ZooKeeperLockBackend.open(ZooKeeperAddress.parse(uri), options.ttl(), Settings.NONE, false),
                 options,
                 LockRuntime.standard(observer));
     }

@@ -1,6 +1,6 @@
 package io.coordkit.lock.zookeeper;
 
-import io.coordkit.config.PercentEncoding;
+import io.coordkit.config.internal.PercentEncoding;
 import io.coordkit.lock.spi.ReadWriteBackend.Access;
 import java.nio.charset.StandardCharsets;
 import java.util.List;

@@ -67,7 +67,8 @@ class FirstRequestsTest {
     }
 
     private static LockBackend backend(ZooKeeperServer server) {
-        return ZooKeeperLockBackend.open(ZooKeeperAddress.parse("zk://" + server.address()), SESSION, Settings.NONE);
+        return ZooKeeperLockBackend.open(
+                ZooKeeperAddress.parse("zk://" + server.address()), SESSION, Settings.NONE, false);
     }
 
     /** Abandons every second request while it is under way. */

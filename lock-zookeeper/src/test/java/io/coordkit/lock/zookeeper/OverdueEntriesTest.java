@@ -25,7 +25,7 @@ class OverdueEntriesTest {
         try (ZooKeeperServer server = ZooKeeperServer.start();
                 CuratorFramework admin = Nodes.curator(server.address(), SESSION);
                 LockBackend backend = ZooKeeperLockBackend.open(
-                        ZooKeeperAddress.parse("zk://" + server.address()), SESSION, Settings.NONE)) {
+                        ZooKeeperAddress.parse("zk://" + server.address()), SESSION, Settings.NONE, false)) {
             acquire(backend, "long", SESSION);
             for (String name : new String[] {"short:1", "short:2"}) {
                 acquire(backend, name, SHORT);

@@ -54,7 +54,7 @@ class ZooKeeperLockContractTest extends LockBackendContract {
     }
 
     private static LockBackend open(String addresses, Duration session) {
-        return ZooKeeperLockBackend.open(ZooKeeperAddress.parse("zk://" + addresses), session, Settings.NONE);
+        return ZooKeeperLockBackend.open(ZooKeeperAddress.parse("zk://" + addresses), session, Settings.NONE, false);
     }
 
     static OwnStore ownZooKeeper(int size) {

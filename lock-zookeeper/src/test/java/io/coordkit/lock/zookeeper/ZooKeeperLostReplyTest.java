@@ -62,7 +62,8 @@ class ZooKeeperLostReplyTest {
     }
 
     private LockBackend backend() {
-        return ZooKeeperLockBackend.open(ZooKeeperAddress.parse("zk://" + proxy.address()), SESSION, Settings.NONE);
+        return ZooKeeperLockBackend.open(
+                ZooKeeperAddress.parse("zk://" + proxy.address()), SESSION, Settings.NONE, false);
     }
 
     @Test
@@ -132,8 +133,8 @@ class ZooKeeperLostReplyTest {
     @Test
     void silentConnection_isReplaced() throws Exception {
         Duration ttl = ofSeconds(3);
-        try (LockBackend backend =
-                ZooKeeperLockBackend.open(ZooKeeperAddress.parse("zk://" + proxy.address()), ttl, Settings.NONE)) {
+        try (LockBackend backend = ZooKeeperLockBackend.open(
+                ZooKeeperAddress.parse("zk://" + proxy.address()), ttl, Settings.NONE, false)) {
             proxy.silenceConnections();
             assertThat(withRetries(backend.stand("silent", ttl, () -> {}))).isInstanceOf(Answer.Granted.class);
         }

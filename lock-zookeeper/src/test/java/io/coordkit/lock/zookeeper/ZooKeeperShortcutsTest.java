@@ -59,7 +59,8 @@ class ZooKeeperShortcutsTest {
     }
 
     private static LockBackend backend() {
-        return ZooKeeperLockBackend.open(ZooKeeperAddress.parse("zk://" + server.address()), SESSION, Settings.NONE);
+        return ZooKeeperLockBackend.open(
+                ZooKeeperAddress.parse("zk://" + server.address()), SESSION, Settings.NONE, false);
     }
 
     private static Candidacy candidate(LockBackend backend, String name) {

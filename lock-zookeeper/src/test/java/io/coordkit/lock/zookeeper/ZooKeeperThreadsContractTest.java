@@ -44,7 +44,8 @@ class ZooKeeperThreadsContractTest extends LockThreadsContract {
         return ZooKeeperLockBackend.open(
                 ZooKeeperAddress.parse("zk://" + Servers.shared().zooKeeper().address()),
                 LockOptions.DEFAULTS.ttl(),
-                Settings.NONE);
+                Settings.NONE,
+                false);
     }
 
     @Test

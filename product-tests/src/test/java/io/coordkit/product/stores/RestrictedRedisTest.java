@@ -6,10 +6,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.id.RangeAllocator;
-import io.coordkit.id.RangeAllocators;
 import io.coordkit.id.WorkerLease;
 import io.coordkit.id.WorkerLeaseSource;
-import io.coordkit.id.WorkerLeases;
+import io.coordkit.id.internal.IdStores;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockAdmin;
 import io.coordkit.lock.LockClient;
@@ -292,10 +291,10 @@ class RestrictedRedisTest {
 
     private RangeAllocator ranges(String uri) {
         String floor = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;WRITE_DELAY=0";
-        return RangeAllocators.open(uri, new Settings("", Map.of("client", client, "floor", floor)));
+        return IdStores.alone().ranges(uri, new Settings("", Map.of("client", client, "floor", floor)));
     }
 
     private WorkerLeaseSource workers(String uri) {
-        return WorkerLeases.open(uri, new Settings("", Map.of("worker-client", client)));
+        return IdStores.alone().workers(uri, new Settings("", Map.of("worker-client", client)));
     }
 }

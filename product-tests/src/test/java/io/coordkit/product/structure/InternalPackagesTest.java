@@ -42,7 +42,8 @@ class InternalPackagesTest {
             modules("sql-client txn-*").mayUse("internal internal.admission txn.internal"),
             modules("sql-client txn-core txn-tcc txn-2pc txn-saga txn-outbox")
                     .mayUse("internal.budget internal.framework internal.hook jdbc.internal.runner"),
-            modules("txn-tcc txn-2pc").mayUse("txn.coordinator.internal txn.core.internal"),
+            modules("txn-tcc txn-2pc")
+                    .mayUse("txn.coordinator.internal txn.coordinator.internal.settings txn.core.internal"),
             modules("txn-tcc txn-2pc txn-saga").mayUse("txn.core.internal.participant"),
             modules("txn-core").mayUse("jdbc.internal.search"),
             modules("txn-saga txn-outbox").mayUse("jdbc.internal.claims"),
@@ -62,7 +63,7 @@ class InternalPackagesTest {
             // Tools. Only coordctl connects to stores itself.
             modules("coord-console coordctl")
                     .mayUse("internal internal.assembly id.internal saga.internal txn.internal"),
-            modules("coord-console").mayUse("internal.server lock.internal outbox.internal"),
+            modules("coord-console").mayUse("internal.server lock.internal lock.internal.engine outbox.internal"),
             modules("coordctl coord-spring").mayUse("console.internal console.internal.section console.internal.web"),
             modules("coordctl")
                     .mayUse("console.internal.id console.internal.lock console.internal.outbox console.internal.saga"
@@ -93,7 +94,8 @@ class InternalPackagesTest {
         Set<String> forbidden = new TreeSet<>();
         MainCode.uses()
                 .filter(use -> use.getTargetClass().getName().contains(".internal."))
-                .filter(use -> !use.getTargetClass().isEquivalentTo(PartContext.class)) // it comes with all settings
+                // Every module's provider may get the context.
+                .filter(use -> !use.getTargetClass().getName().startsWith(PartContext.class.getName()))
                 .forEach(use -> {
                     String module = MainCode.moduleOf(use.getOriginClass());
                     String target = MainCode.packageOf(use.getTargetClass());

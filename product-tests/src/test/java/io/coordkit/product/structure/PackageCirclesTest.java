@@ -19,26 +19,25 @@ import org.junit.jupiter.api.Test;
 /** Forbids new circles between packages. A circle exists if a package uses another one that leads back to it. */
 class PackageCirclesTest {
     /**
-     * The uses that are part of a circle. Most come from released types, which cannot move: a public class calls its
+     * The uses that are part of a circle. Most come from types that the manual shows: a public class calls its
      * internal implementation, which takes public types. Delete an entry when you break its circle.
      */
     private static final String KNOWN = """
             config -> config.internal
-            config.internal -> config internal
-            internal -> config config.internal sql
+            config.internal -> config
             internal.sql -> sql
-            lock -> config config.internal lock.internal.engine lock.spi
+            lock -> lock.internal.engine lock.spi
             lock.internal -> lock
-            lock.internal.engine -> config.internal lock lock.internal lock.spi
-            lock.spi -> config lock lock.internal
-            sql -> internal.sql lock
+            lock.internal.engine -> lock lock.internal lock.spi
+            lock.spi -> lock lock.internal
+            sql -> internal.sql
 
             outbox -> outbox.internal txn txn.internal
             outbox.internal -> outbox outbox.spi txn txn.internal
             outbox.spi -> outbox
-            saga -> saga.internal txn
-            saga.internal -> saga txn
-            saga.spi -> saga txn txn.spi
+            saga -> saga.internal
+            saga.internal -> saga
+            saga.spi -> txn txn.internal txn.spi
             txn -> txn.internal txn.spi
             txn.internal -> outbox saga.spi txn txn.spi
             txn.spi -> txn txn.internal

@@ -11,7 +11,7 @@ import io.coordkit.product.fixtures.Database;
 import io.coordkit.saga.Saga;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
-import io.coordkit.txn.spi.TxnNames;
+import io.coordkit.txn.internal.TxnNames;
 import java.util.Map;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Test;

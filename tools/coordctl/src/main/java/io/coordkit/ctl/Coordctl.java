@@ -2,7 +2,7 @@ package io.coordkit.ctl;
 
 import io.coordkit.config.internal.DurationParser;
 import io.coordkit.ctl.job.LostVariables;
-import io.coordkit.internal.ModuleVersions;
+import io.coordkit.internal.classpath.ModuleVersions;
 import io.coordkit.internal.logging.LogText;
 import java.io.FileDescriptor;
 import java.io.FileOutputStream;

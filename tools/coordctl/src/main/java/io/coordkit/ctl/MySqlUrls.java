@@ -1,6 +1,6 @@
 package io.coordkit.ctl;
 
-import io.coordkit.config.PercentEncoding;
+import io.coordkit.config.internal.PercentEncoding;
 import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.DriverManager;

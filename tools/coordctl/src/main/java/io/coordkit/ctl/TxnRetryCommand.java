@@ -6,7 +6,7 @@ import io.coordkit.console.internal.section.SectionPage;
 import io.coordkit.console.internal.section.SectionQuery;
 import io.coordkit.console.internal.section.SectionRow;
 import io.coordkit.console.internal.txn.TransactionSection;
-import io.coordkit.txn.spi.TxnNames;
+import io.coordkit.txn.internal.TxnNames;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;

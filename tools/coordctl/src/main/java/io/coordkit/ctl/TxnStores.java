@@ -4,12 +4,13 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.console.internal.section.Section;
 import io.coordkit.console.internal.txn.TransactionSection;
+import io.coordkit.internal.assembly.TwoPhaseProvider;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.core.internal.detached.DetachedLogs;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.TxnOperatorView;
-import io.coordkit.txn.twophase.SettingsTwoPhaseProvider;
 import java.util.List;
+import java.util.ServiceLoader;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -60,7 +61,10 @@ final class TxnStores {
         LogAccess log = call.closeLater(DetachedLogs.open(settings));
         TxnOperatorView operatorView = new TxnOperatorView(log, List.of(), null);
         return part.equals(TWO_PHASE)
-                ? operatorView.with(new SettingsTwoPhaseProvider().access(settings, log))
+                ? operatorView.with(ServiceLoader.load(TwoPhaseProvider.class)
+                        .findFirst()
+                        .orElseThrow()
+                        .access(settings, log))
                 : operatorView;
     }
 }

@@ -11,9 +11,8 @@ import io.coordkit.console.internal.section.SectionRow;
 import io.coordkit.ctl.TestStore.Kind;
 import io.coordkit.id.IdText;
 import io.coordkit.id.RangeAllocator;
-import io.coordkit.id.RangeAllocators;
 import io.coordkit.id.WorkerLeaseSource;
-import io.coordkit.id.WorkerLeases;
+import io.coordkit.id.internal.IdStores;
 import io.coordkit.id.snowflake.SnowflakeIds;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.CoordkitServers;
@@ -82,7 +81,7 @@ class IdCommandsTest {
         Settings own = new Settings("", settings)
                 .below("coordkit.ids.order")
                 .withDefaults(Map.of("worker-key-prefix", store.prefix()));
-        try (WorkerLeaseSource source = Patiently.open(() -> WorkerLeases.open(store.uri(), own))) {
+        try (WorkerLeaseSource source = Patiently.open(() -> IdStores.alone().workers(store.uri(), own))) {
             int worker = source.acquire("order", 1024, Duration.ofHours(1)).worker();
             settings.put(TAG + "worker-store", store.reader().call());
             String before = store.contents().call();
@@ -113,7 +112,7 @@ class IdCommandsTest {
         Settings own = new Settings("", settings)
                 .below("coordkit.ids.order")
                 .withDefaults(Map.of("key-prefix", store.prefix()));
-        try (RangeAllocator ranges = Patiently.open(() -> RangeAllocators.open(own.requireText("store"), own))) {
+        try (RangeAllocator ranges = Patiently.open(() -> IdStores.alone().ranges(own.requireText("store"), own))) {
             ranges.allocate("order");
             settings.put(TAG + key, store.reader().call());
 

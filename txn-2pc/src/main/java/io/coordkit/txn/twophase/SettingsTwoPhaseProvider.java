@@ -6,9 +6,9 @@ import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.config.internal.TccSetting;
 import io.coordkit.config.internal.TwoPhaseSetting;
 import io.coordkit.internal.assembly.PartContext;
-import io.coordkit.internal.assembly.PartProvider;
 import io.coordkit.internal.assembly.PartSettings;
 import io.coordkit.internal.assembly.ServiceDescription;
+import io.coordkit.internal.assembly.TwoPhaseProvider;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.internal.sql.Dialect;
@@ -20,7 +20,6 @@ import io.coordkit.sql.JdbcUrl;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.XaAccess;
-import io.coordkit.txn.spi.TwoPhaseProvider;
 import io.coordkit.txn.twophase.internal.database.BranchXid;
 import java.lang.reflect.InvocationTargetException;
 import java.time.Duration;
@@ -29,7 +28,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
-import java.util.ServiceLoader;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
@@ -40,22 +38,16 @@ import javax.sql.XADataSource;
  * Opens a {@link TwoPhaseCoordinator} from the application's settings. The coordinator opens its transaction log
  * itself, and closes it at the end.
  */
-public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAccess.Provider, PartProvider<TwoPhase> {
+class SettingsTwoPhaseProvider implements TwoPhaseProvider {
     private static final String PREFIX = "coordkit.two-phase";
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
-    /** Called by {@link ServiceLoader}. */
-    public SettingsTwoPhaseProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends SettingsTwoPhaseProvider {}
 
     @Override
-    public TwoPhase open(Settings settings, CoordObserver observer) {
-        return PartProvider.open(this, settings, observer);
-    }
-
-    /** Internal: applications should not call this method. */
-    @Override
-    public Supplier<TwoPhase> prepare(Settings settings, CoordObserver observer, Deque<Runnable> opened) {
-        PartContext context = settings.context();
+    public Supplier<TwoPhase> prepare(
+            Settings settings, PartContext context, CoordObserver observer, Deque<Runnable> opened) {
         TwoPhaseCoordinator.Builder builder = TwoPhaseCoordinator.builder();
         try {
             TwoPhaseSetting.SCAN_EVERY.find(settings).ifPresent(builder::scanEvery);
@@ -72,7 +64,7 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
             names.addAll(context.service().xaDatabases.keySet());
             for (String name : names) {
                 Settings own = databases.below(name);
-                XaDatabase database = database(name, own, url -> url);
+                XaDatabase database = database(name, own, context, url -> url);
                 TwoPhaseSetting.SCHEMA
                         .find(own)
                         .or(() -> schema)
@@ -81,7 +73,7 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
                 own.refuseUnread();
             }
             databases.refuseUnread();
-            builder.configure(PREFIX, settings, observer, opened);
+            builder.configure(PREFIX, settings, context, observer, opened);
             TccSetting.NAME.find(settings).ifPresent(name -> builder.name(apartFromTcc(name, context)));
             return () -> builder.open(context);
         } catch (IllegalArgumentException e) {
@@ -96,29 +88,30 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
         return isTaken ? BranchXid.fittingName("", name + "+xa") : name;
     }
 
-    /** Internal: {@code coordctl} calls this. */
     @Override
     public XaAccess access(Settings settings, LogAccess log) {
+        PartContext context = PartContext.inspecting("two-phase");
         Settings all = settings.below("databases");
         List<DetachedDatabases.Database> databases = new ArrayList<>();
         for (String name : all.names()) {
-            Settings own = PartContext.inspecting(all.below(name));
+            Settings own = all.below(name);
             databases.add(new DetachedDatabases.Database(
-                    database(name, own, url -> EmbeddedFiles.existing(url, false)),
-                    database(name, own, url -> EmbeddedFiles.existing(url, true)),
+                    database(name, own, context, url -> EmbeddedFiles.existing(url, false)),
+                    database(name, own, context, url -> EmbeddedFiles.existing(url, true)),
                     TwoPhaseSetting.SCHEMA.find(own).or(() -> StoreSetting.SCHEMA.find(settings))));
         }
         return new DetachedDatabases(databases, TccSetting.HOME.get(settings), TccSetting.REPLACES.find(settings), log);
     }
 
-    private static XaDatabase database(String name, Settings settings, UnaryOperator<String> address) {
+    private static XaDatabase database(
+            String name, Settings settings, PartContext context, UnaryOperator<String> address) {
 
         Duration answerTimeout = TwoPhaseSetting.ANSWER_TIMEOUT.get(settings);
-        ServiceDescription service = settings.context().service();
+        ServiceDescription service = context.service();
         XADataSource source = service.xaDatabases.get(name);
         if (source == null) {
             source = TwoPhaseSetting.JDBC_URL.open(
-                    settings, url -> source(name, address.apply(url), answerTimeout, settings));
+                    settings, url -> source(name, address.apply(url), answerTimeout, settings, context));
         } else {
             new PartSettings(service).refuseIfSet("two-phase.databases." + name + ".jdbc-url");
         }
@@ -128,7 +121,8 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
                 .withMaxConnections(TwoPhaseSetting.MAX_CONNECTIONS.get(settings));
     }
 
-    private static XADataSource source(String name, String url, Duration answerTimeout, Settings settings) {
+    private static XADataSource source(
+            String name, String url, Duration answerTimeout, Settings settings, PartContext context) {
         Optional<Object> client = settings.client(url);
         if (client.isEmpty()) {
             String bounded = JdbcUrl.bounded(url, CONNECT_TIMEOUT, answerTimeout);
@@ -138,8 +132,7 @@ public final class SettingsTwoPhaseProvider implements TwoPhaseProvider, XaAcces
                 XADataSource checked = source(name, bounded, login);
                 return login.rotates() ? fresh : checked;
             } catch (ConfigurationException e) {
-                if (e.getCause() instanceof ClassNotFoundException
-                        && settings.context().isReadOnly()) {
+                if (e.getCause() instanceof ClassNotFoundException && context.isReadOnly()) {
                     return fresh; // a tool needs the driver only when it asks this database
                 }
                 throw e;

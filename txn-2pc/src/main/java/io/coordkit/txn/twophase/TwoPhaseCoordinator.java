@@ -19,9 +19,10 @@ import io.coordkit.txn.coordinator.CoordinatedService;
 import io.coordkit.txn.coordinator.CoordinatorBuilder;
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
 import io.coordkit.txn.coordinator.internal.NonBlockingInquiries;
+import io.coordkit.txn.coordinator.internal.settings.BuilderSettings;
 import io.coordkit.txn.internal.SingleRuns;
+import io.coordkit.txn.internal.TxnNames;
 import io.coordkit.txn.spi.InquiryEndpoint;
-import io.coordkit.txn.spi.TxnNames;
 import io.coordkit.txn.twophase.internal.database.BranchXid;
 import io.coordkit.txn.twophase.internal.database.CoordinatorOptions;
 import io.coordkit.txn.twophase.internal.database.OpenDatabase;
@@ -208,8 +209,9 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
             name("c" + Long.toString(UUID.randomUUID().getMostSignificantBits() >>> 34, Character.MAX_RADIX));
         }
 
-        void configure(String prefix, Settings settings, CoordObserver observer, Deque<Runnable> opened) {
-            applySettings(prefix, settings, observer, opened);
+        void configure(
+                String prefix, Settings settings, PartContext context, CoordObserver observer, Deque<Runnable> opened) {
+            BuilderSettings.apply(this, prefix, settings, context, observer, opened, this::owner);
         }
 
         @Override

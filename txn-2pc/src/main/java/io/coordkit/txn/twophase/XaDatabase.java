@@ -4,7 +4,7 @@ import io.coordkit.config.internal.TwoPhaseSetting;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.jdbc.internal.runner.JoiningSources;
 import io.coordkit.txn.TwoPhaseTransaction;
-import io.coordkit.txn.spi.TxnNames;
+import io.coordkit.txn.internal.TxnNames;
 import java.time.Duration;
 import java.util.Objects;
 import javax.sql.DataSource;

@@ -34,7 +34,7 @@ import org.slf4j.LoggerFactory;
  * returned, the transaction accepts no new branches. Its public methods are thread-safe, but each connection is for
  * one thread at a time.
  */
-public final class XaTransaction implements TwoPhaseTransaction {
+final class XaTransaction implements TwoPhaseTransaction {
     private static final Logger log = LoggerFactory.getLogger(XaTransaction.class);
 
     private final EnlistedBranches branches;

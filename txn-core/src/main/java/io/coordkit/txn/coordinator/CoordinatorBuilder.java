@@ -1,7 +1,6 @@
 package io.coordkit.txn.coordinator;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.config.Settings;
 import io.coordkit.config.internal.TccSetting;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.time.SystemScheduler;
@@ -15,11 +14,10 @@ import io.coordkit.txn.core.internal.LogMembership;
 import io.coordkit.txn.core.internal.PlainLogAccess;
 import io.coordkit.txn.core.internal.StoredLogId;
 import io.coordkit.txn.core.internal.sql.SqlLogAccess;
+import io.coordkit.txn.internal.TxnNames;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.TxnLog;
-import io.coordkit.txn.spi.TxnNames;
 import java.time.Duration;
-import java.util.Deque;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -144,14 +142,10 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
     }
 
     /**
-     * Rejects a log that belongs to another service. A log without an owner gets this one when the coordinator starts.
+     * Internal: rejects a log that belongs to another service. A log without an owner gets this one when the coordinator starts.
      */
-    final void owner(String service) {
+    protected final void owner(String service) {
         newOwner = LogOwner.check(Objects.requireNonNull(log), service) ? Optional.empty() : Optional.of(service);
-    }
-
-    final Duration callTimeout() {
-        return callTimeout;
     }
 
     /**
@@ -279,16 +273,6 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
     public final B afterClose(Runnable task) {
         afterClose = task;
         return self();
-    }
-
-    /**
-     * Internal: configures this builder from settings, and opens the log and the endpoints that they name.
-     *
-     * @param prefix the prefix of the settings' names, for messages
-     * @param opened gets a task for each opened object, which closes that object
-     */
-    protected final void applySettings(String prefix, Settings settings, CoordObserver events, Deque<Runnable> opened) {
-        BuilderSettings.apply(self(), prefix, settings, events, opened);
     }
 
     /**

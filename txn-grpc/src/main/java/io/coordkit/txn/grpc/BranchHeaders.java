@@ -1,8 +1,8 @@
 package io.coordkit.txn.grpc;
 
 import io.coordkit.internal.logging.LogText;
+import io.coordkit.txn.internal.TxnNames;
 import io.coordkit.txn.spi.BranchCall;
-import io.coordkit.txn.spi.TxnNames;
 import io.coordkit.txn.spi.TxnOrigin;
 import io.grpc.Metadata;
 import java.time.Instant;

@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Delivers messages by gRPC. See {@link GrpcEndpointProvider} for the URIs and the settings. */
-public final class GrpcDestinationProvider implements DestinationProvider {
+class GrpcDestinationProvider implements DestinationProvider {
 
-    /** Called by {@link java.util.ServiceLoader}. */
-    public GrpcDestinationProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends GrpcDestinationProvider {}
 
     @Override
     public Set<String> schemes() {

@@ -10,9 +10,9 @@ import io.coordkit.internal.admission.CallLimit;
 import io.coordkit.internal.classpath.VersionConflict;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.tls.TlsFiles;
+import io.coordkit.txn.internal.BranchEndpointProvider;
 import io.coordkit.txn.internal.TransportProvider;
 import io.coordkit.txn.spi.BranchEndpoint;
-import io.coordkit.txn.spi.BranchEndpointProvider;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.InquiryReply;
@@ -61,15 +61,15 @@ import java.util.regex.Pattern;
  *   <li>{@code certificate} and {@code key}: for TLS, PEM files with the client's certificate and its key
  * </ul>
  */
-public final class GrpcEndpointProvider implements BranchEndpointProvider, TransportProvider {
+class GrpcEndpointProvider implements BranchEndpointProvider, TransportProvider {
     private static final String ENCRYPTED = "grpcs";
     private static final Pattern BALANCE = Pattern.compile("(grpcs?:(?://|dns:)[^?]*)\\?balance=(true|false)");
     private static final Pattern OLDER_KEY = Pattern.compile("BEGIN [A-Z]+ PRIVATE KEY");
     private static final String FORMS = "grpc://host:port, grpcs://host:port for TLS, or either scheme with a target of"
             + " gRPC, such as grpcs:dns:///host:port";
 
-    /** Called by {@link java.util.ServiceLoader}. */
-    public GrpcEndpointProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends GrpcEndpointProvider {}
 
     @Override
     public Set<String> schemes() {
@@ -182,7 +182,6 @@ public final class GrpcEndpointProvider implements BranchEndpointProvider, Trans
                 : Optional.empty();
     }
 
-    /** Internal: applications should not call this method. */
     @Override
     public InquiryEndpoint inquiries(URI uri, Settings settings) {
         Access access = access(settings);
@@ -202,7 +201,6 @@ public final class GrpcEndpointProvider implements BranchEndpointProvider, Trans
         };
     }
 
-    /** Internal: applications should not call this method. */
     @Override
     public Optional<Server> listen(Listening listening, Served served) throws IOException {
         return listening.access() instanceof Access access

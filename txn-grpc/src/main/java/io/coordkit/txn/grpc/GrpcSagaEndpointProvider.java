@@ -3,7 +3,7 @@ package io.coordkit.txn.grpc;
 import io.coordkit.config.Settings;
 import io.coordkit.internal.admission.CallLimit;
 import io.coordkit.saga.spi.SagaEndpoint;
-import io.coordkit.saga.spi.SagaEndpointProvider;
+import io.coordkit.txn.internal.SagaEndpointProvider;
 import io.grpc.Channel;
 import java.net.URI;
 import java.time.Duration;
@@ -11,10 +11,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Connects sagas to participants by gRPC. See {@link GrpcEndpointProvider} for the URIs and the settings. */
-public final class GrpcSagaEndpointProvider implements SagaEndpointProvider {
+class GrpcSagaEndpointProvider implements SagaEndpointProvider {
 
-    /** Called by {@link java.util.ServiceLoader}. */
-    public GrpcSagaEndpointProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends GrpcSagaEndpointProvider {}
 
     @Override
     public Set<String> schemes() {

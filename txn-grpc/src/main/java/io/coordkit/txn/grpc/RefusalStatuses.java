@@ -2,10 +2,10 @@ package io.coordkit.txn.grpc;
 
 import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.internal.ClosingException;
+import io.coordkit.txn.internal.TxnNames;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.Decision;
-import io.coordkit.txn.spi.TxnNames;
 import io.grpc.Metadata;
 import io.grpc.Status;
 import io.grpc.StatusException;

@@ -9,10 +9,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /** Delivers messages over HTTP. See {@link HttpEndpoints} for the URLs, the settings and the promises. */
-public final class HttpDestinationProvider implements DestinationProvider {
+class HttpDestinationProvider implements DestinationProvider {
 
-    /** Called by {@link java.util.ServiceLoader}. */
-    public HttpDestinationProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends HttpDestinationProvider {}
 
     @Override
     public Set<String> schemes() {

@@ -2,9 +2,9 @@ package io.coordkit.txn.http;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
+import io.coordkit.txn.internal.BranchEndpointProvider;
 import io.coordkit.txn.internal.TransportProvider;
 import io.coordkit.txn.spi.BranchEndpoint;
-import io.coordkit.txn.spi.BranchEndpointProvider;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import java.io.IOException;
 import java.net.URI;
@@ -17,10 +17,10 @@ import java.util.Set;
  * Connects coordinators to participants whose URI begins with {@code http://} or {@code https://}. See
  * {@link HttpEndpoints} for the settings and the promises.
  */
-public final class HttpEndpointProvider implements BranchEndpointProvider, TransportProvider {
+class HttpEndpointProvider implements BranchEndpointProvider, TransportProvider {
 
-    /** Called by {@link java.util.ServiceLoader}. */
-    public HttpEndpointProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends HttpEndpointProvider {}
 
     @Override
     public Set<String> schemes() {
@@ -42,13 +42,11 @@ public final class HttpEndpointProvider implements BranchEndpointProvider, Trans
         return noAddress("participant", client, settings);
     }
 
-    /** Internal: applications should not call this method. */
     @Override
     public InquiryEndpoint inquiries(URI uri, Settings settings) {
         return HttpEndpoints.inquiries(uri, settings);
     }
 
-    /** Internal: applications should not call this method. */
     @Override
     public Optional<Server> listen(Listening listening, Served served) throws IOException {
         if (!(listening.access() instanceof HttpAccess access)) {

@@ -3,17 +3,17 @@ package io.coordkit.txn.http;
 import io.coordkit.config.Settings;
 import io.coordkit.internal.admission.CallLimit;
 import io.coordkit.saga.spi.SagaEndpoint;
-import io.coordkit.saga.spi.SagaEndpointProvider;
+import io.coordkit.txn.internal.SagaEndpointProvider;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 
 /** Connects sagas to participants over HTTP. See {@link HttpEndpoints} for the URLs, the settings and the promises. */
-public final class HttpSagaEndpointProvider implements SagaEndpointProvider {
+class HttpSagaEndpointProvider implements SagaEndpointProvider {
 
-    /** Called by {@link java.util.ServiceLoader}. */
-    public HttpSagaEndpointProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends HttpSagaEndpointProvider {}
 
     @Override
     public Set<String> schemes() {

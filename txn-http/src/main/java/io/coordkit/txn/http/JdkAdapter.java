@@ -2,7 +2,7 @@ package io.coordkit.txn.http;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpHandler;
-import io.coordkit.time.Uninterruptibly;
+import io.coordkit.internal.concurrent.Uninterruptibly;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.Set;

@@ -7,10 +7,10 @@ import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.internal.PayloadSize;
+import io.coordkit.txn.internal.TxnNames;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.InquiryReply;
 import io.coordkit.txn.spi.TryReply;
-import io.coordkit.txn.spi.TxnNames;
 import java.net.URI;
 import java.util.Arrays;
 

@@ -4,6 +4,8 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.OutboxSetting;
 import io.coordkit.config.internal.StoreSetting;
+import io.coordkit.internal.assembly.OutboxProvider;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.assembly.PartProvider;
 import io.coordkit.internal.assembly.Peer;
 import io.coordkit.jdbc.internal.claims.ServiceClaims;
@@ -13,36 +15,29 @@ import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.outbox.internal.MessageLimits;
 import io.coordkit.outbox.spi.DestinationProvider;
-import io.coordkit.outbox.spi.OutboxProvider;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.Map;
-import java.util.ServiceLoader;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
 /** Creates an outbox from settings. */
-public final class SettingsOutboxProvider implements OutboxProvider, PartProvider<Outbox> {
+class SettingsOutboxProvider implements OutboxProvider {
     private static final DatabaseSetting DATABASE =
             new DatabaseSetting("database", SqlOutbox.DATABASE, "coordkit-outbox", Duration.ofSeconds(30));
     private static final int CONNECTIONS = 10;
 
-    /** Called by {@link ServiceLoader}. */
-    public SettingsOutboxProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends SettingsOutboxProvider {}
 
     @Override
-    public Outbox open(Settings settings, CoordObserver observer) {
-        return PartProvider.open(this, settings, observer);
-    }
-
-    /** Internal: applications should not call this method. */
-    @Override
-    public Supplier<Outbox> prepare(Settings settings, CoordObserver observer, Deque<Runnable> opened) {
+    public Supplier<Outbox> prepare(
+            Settings settings, PartContext context, CoordObserver observer, Deque<Runnable> opened) {
         try {
             Duration callTimeout = OutboxSetting.CALL_TIMEOUT.get(settings);
             SqlOutbox.Builder builder = SqlOutbox.builder(OutboxSetting.DATABASE.open(
                             settings, uri -> DATABASE.open(uri, settings, CONNECTIONS, opened)))
-                    .service(ServiceClaims.Service.of(settings, OutboxSetting.OTHER_SERVICES))
+                    .service(ServiceClaims.Service.of(settings, context, OutboxSetting.OTHER_SERVICES))
                     .observer(observer)
                     .callTimeout(callTimeout);
             StoreSetting.SCHEMA.find(settings).ifPresent(builder::schema);
@@ -55,11 +50,13 @@ public final class SettingsOutboxProvider implements OutboxProvider, PartProvide
             Map<String, Destination> destinations = new TreeMap<>();
             Peer.forEach(
                     settings,
+                    context,
                     "destinations",
                     peer -> destinations.put(
-                            MessageLimits.name("destination", peer.name()), destination(peer, callTimeout, opened)));
+                            MessageLimits.name("destination", peer.name()),
+                            destination(peer, context, callTimeout, opened)));
             settings.refuseUnread();
-            return () -> deliverTo(builder.open(settings.context(), () -> PartProvider.closeAll(opened)), destinations);
+            return () -> deliverTo(builder.open(context, () -> PartProvider.closeAll(opened)), destinations);
         } catch (IllegalArgumentException e) {
             throw new ConfigurationException("coordkit.outbox: " + e.getMessage(), e);
         }
@@ -75,7 +72,7 @@ public final class SettingsOutboxProvider implements OutboxProvider, PartProvide
         }
     }
 
-    private static Destination destination(Peer peer, Duration timeout, Deque<Runnable> opened) {
+    private static Destination destination(Peer peer, PartContext context, Duration timeout, Deque<Runnable> opened) {
         if (peer.client() instanceof Destination ofApplication) {
             return ofApplication;
         }
@@ -83,7 +80,7 @@ public final class SettingsOutboxProvider implements OutboxProvider, PartProvide
                 "destination",
                 DestinationProvider.class,
                 DestinationProvider::schemes,
-                (provider, uri) -> provider.open(uri, peer.settings(), timeout),
+                (provider, uri) -> context.inform(provider).open(uri, peer.settings(), timeout),
                 (provider, client) -> provider.using(client, peer.settings(), timeout));
         opened.push(remote::close);
         return remote;

@@ -1,6 +1,7 @@
 package io.coordkit.txn.outbox;
 
 import io.coordkit.config.Settings;
+import io.coordkit.internal.assembly.PartProvider;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.testkit.outbox.OutboxContract;
@@ -9,6 +10,6 @@ import io.coordkit.testkit.outbox.OutboxContract;
 abstract class SqlOutboxRules extends OutboxContract {
     @Override
     protected Outbox open(Settings settings) {
-        return new SettingsOutboxProvider().open(settings, CoordObserver.NONE);
+        return PartProvider.open(new SettingsOutboxProvider(), settings, CoordObserver.NONE);
     }
 }

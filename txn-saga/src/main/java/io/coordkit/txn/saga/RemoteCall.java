@@ -1,10 +1,10 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.internal.admission.CallLimit;
+import io.coordkit.internal.concurrent.Uninterruptibly;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.saga.spi.SagaEndpoint;
-import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnException;

@@ -81,7 +81,7 @@ final class SagaEngine {
         this.hook = store.client().hook();
         this.localSteps = new LocalSteps(store.sagas(), runner);
         this.dispatcher = new SagaDispatcher(this, store, options.pollInterval());
-        this.admin = new SqlSagaAdmin(store, registered, this::changed, () -> {});
+        this.admin = new SqlSagaAdmin(store, registered, this::changed);
         this.maintenance = new SagaMaintenance(store, options, admin, reports);
         this.renewals = new BackgroundLoop(
                 store.client().threads(),

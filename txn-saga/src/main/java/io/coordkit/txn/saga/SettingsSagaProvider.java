@@ -5,51 +5,44 @@ import io.coordkit.config.Settings;
 import io.coordkit.config.internal.ParticipantSetting;
 import io.coordkit.config.internal.SagaSetting;
 import io.coordkit.config.internal.StoreSetting;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.assembly.PartProvider;
+import io.coordkit.internal.assembly.ParticipantProvider;
 import io.coordkit.internal.assembly.Peer;
+import io.coordkit.internal.assembly.SagaProvider;
 import io.coordkit.jdbc.internal.claims.ServiceClaims;
 import io.coordkit.jdbc.internal.source.DatabaseSetting;
 import io.coordkit.observe.CoordObserver;
-import io.coordkit.saga.SagaAdmin;
 import io.coordkit.saga.Sagas;
 import io.coordkit.saga.spi.SagaEndpoint;
-import io.coordkit.saga.spi.SagaEndpointProvider;
-import io.coordkit.saga.spi.SagaProvider;
 import io.coordkit.txn.ParticipantSteps;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.core.RetrySchedule;
-import io.coordkit.txn.internal.ParticipantProvider;
+import io.coordkit.txn.internal.SagaEndpointProvider;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.Map;
-import java.util.ServiceLoader;
-import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.function.Supplier;
 import javax.sql.DataSource;
 
 /** Opens sagas from settings. */
-public final class SettingsSagaProvider implements SagaProvider, ParticipantProvider, PartProvider<Sagas> {
+class SettingsSagaProvider implements SagaProvider, ParticipantProvider {
     private static final DatabaseSetting DATABASE =
             new DatabaseSetting("database", SagaStore.DATABASE, "coordkit-sagas", Duration.ofSeconds(60));
 
     /** The connections of an own pool in addition to those of local steps. */
     private static final int OTHER_CONNECTIONS = 8;
 
-    /** Called by {@link ServiceLoader}. */
-    public SettingsSagaProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends SettingsSagaProvider {}
 
     @Override
-    public Sagas open(Settings settings, CoordObserver observer) {
-        return PartProvider.open(this, settings, observer);
-    }
-
-    /** Internal: applications should not call this method. */
-    @Override
-    public Supplier<Sagas> prepare(Settings settings, CoordObserver observer, Deque<Runnable> opened) {
+    public Supplier<Sagas> prepare(
+            Settings settings, PartContext context, CoordObserver observer, Deque<Runnable> opened) {
         Duration callTimeout = SagaSetting.CALL_TIMEOUT.get(settings);
         SqlSagas.Builder builder = database(settings, SagaSetting.THREADS.get(settings) + OTHER_CONNECTIONS, opened)
-                .service(ServiceClaims.Service.of(settings, SagaSetting.OTHER_SERVICES))
+                .service(ServiceClaims.Service.of(settings, context, SagaSetting.OTHER_SERVICES))
                 .observer(observer);
         try {
             Duration first = SagaSetting.RETRY_FIRST.get(settings);
@@ -64,34 +57,27 @@ public final class SettingsSagaProvider implements SagaProvider, ParticipantProv
             SagaSetting.PERMITS.find(settings).ifPresent(builder::permits);
             Peer.forEach(
                     settings,
+                    context,
                     "participants",
                     peer -> builder.participant(peer.name(), endpoint(peer, callTimeout, opened)));
         } catch (IllegalArgumentException e) {
             throw new ConfigurationException("coordkit.sagas: " + e.getMessage(), e);
         }
-        return () -> builder.open(settings.context(), () -> PartProvider.closeAll(opened));
+        return () -> builder.open(context, () -> PartProvider.closeAll(opened));
     }
 
-    @Override
-    public SagaAdmin openAdmin(Settings settings) {
-        Deque<Runnable> opened = new ConcurrentLinkedDeque<>();
-        return PartProvider.orClose(
-                opened, () -> database(settings, 2, opened).openAdmin(() -> PartProvider.closeAll(opened)));
-    }
-
-    /** Internal: applications should not call this method. */
     @Override
     public boolean takes(ParticipantSteps<?, ?> steps) {
         return steps instanceof ActionSteps;
     }
 
-    /** Internal: applications should not call this method. */
     @Override
     public <Q, R> GuardedSagaParticipant openParticipant(
             DataSource database,
             ParticipantType<Q, R> type,
             ParticipantSteps<Q, R> steps,
             Settings settings,
+            PartContext context,
             Map<String, InquiryEndpoint> logs) {
         ActionSteps<Q, R> code = (ActionSteps<Q, R>) steps;
         GuardedSagaParticipantBuilder builder = new GuardedSagaParticipantBuilder(
@@ -99,7 +85,7 @@ public final class SettingsSagaProvider implements SagaProvider, ParticipantProv
         ParticipantSetting.THREADS.find(settings).ifPresent(builder::threads);
         StoreSetting.SCHEMA.find(settings).ifPresent(builder::schema);
         GuardedSagaParticipantBuilder.RETENTION.find(settings).ifPresent(builder::retention);
-        return builder.open(settings.context());
+        return builder.open(context);
     }
 
     private static SqlSagas.Builder database(Settings settings, int connections, Deque<Runnable> opened) {

@@ -37,18 +37,12 @@ final class SqlSagaAdmin implements SagaAdmin, AttentionCause.Source, MissingDef
     private final SagaStore store;
     private final Map<String, RegisteredDefinition<?>> registered;
     private final Consumer<SagaChange> afterChange;
-    private final Runnable atClose;
 
     /** @param registered the definitions that this process has registered, by their key */
-    SqlSagaAdmin(
-            SagaStore store,
-            Map<String, RegisteredDefinition<?>> registered,
-            Consumer<SagaChange> afterChange,
-            Runnable atClose) {
+    SqlSagaAdmin(SagaStore store, Map<String, RegisteredDefinition<?>> registered, Consumer<SagaChange> afterChange) {
         this.store = store;
         this.registered = registered;
         this.afterChange = afterChange;
-        this.atClose = atClose;
     }
 
     private record Listed(List<SagaDetails> sagas, String next) implements SagaAdmin.Page {}
@@ -261,7 +255,5 @@ final class SqlSagaAdmin implements SagaAdmin, AttentionCause.Source, MissingDef
     }
 
     @Override
-    public void close() {
-        atClose.run();
-    }
+    public void close() {}
 }

@@ -12,7 +12,7 @@ import io.coordkit.saga.SagaEvent;
 import io.coordkit.saga.Sagas;
 import io.coordkit.saga.spi.SagaEndpoint;
 import io.coordkit.txn.core.RetrySchedule;
-import io.coordkit.txn.spi.TxnNames;
+import io.coordkit.txn.internal.TxnNames;
 import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -195,15 +195,10 @@ public final class SqlSagas {
          * @throws io.coordkit.BackendUnreachableException if the database does not answer
          */
         public SagaAdmin openAdmin() {
-            return openAdmin(() -> {});
-        }
-
-        SagaAdmin openAdmin(Runnable atClose) {
             return new SqlSagaAdmin(
                     SagaStore.open(source, schema, PartContext.alone(), false),
                     Map.of(),
-                    new SagaReports(observer)::changed,
-                    atClose);
+                    new SagaReports(observer)::changed);
         }
     }
 }

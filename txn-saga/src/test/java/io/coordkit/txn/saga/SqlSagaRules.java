@@ -2,6 +2,7 @@ package io.coordkit.txn.saga;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.config.Settings;
+import io.coordkit.internal.assembly.PartProvider;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.saga.Sagas;
 import io.coordkit.testkit.saga.SagaContract;
@@ -28,6 +29,6 @@ abstract class SqlSagaRules extends SagaContract {
 
     @Override
     protected Sagas open(Settings settings) {
-        return new SettingsSagaProvider().open(settings, CoordObserver.NONE);
+        return PartProvider.open(new SettingsSagaProvider(), settings, CoordObserver.NONE);
     }
 }

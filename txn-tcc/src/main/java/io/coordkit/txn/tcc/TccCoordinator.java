@@ -1,12 +1,14 @@
 package io.coordkit.txn.tcc;
 
 import io.coordkit.config.Settings;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.coordinator.CoordinatedService;
 import io.coordkit.txn.coordinator.CoordinatorBuilder;
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
+import io.coordkit.txn.coordinator.internal.settings.BuilderSettings;
 import io.coordkit.txn.internal.SingleRuns;
 import java.time.Duration;
 import java.util.Deque;
@@ -95,8 +97,9 @@ public final class TccCoordinator extends CoordinatedService implements Tcc {
     public static final class Builder extends CoordinatorBuilder<Builder> {
         private Builder() {}
 
-        void configure(String prefix, Settings settings, CoordObserver observer, Deque<Runnable> opened) {
-            applySettings(prefix, settings, observer, opened);
+        void configure(
+                String prefix, Settings settings, PartContext context, CoordObserver observer, Deque<Runnable> opened) {
+            BuilderSettings.apply(this, prefix, settings, context, observer, opened, this::owner);
         }
 
         @Override

@@ -10,7 +10,7 @@ import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
 import io.coordkit.txn.coordinator.internal.DecisionWriter;
 import io.coordkit.txn.coordinator.internal.RunValue;
 import io.coordkit.txn.coordinator.internal.TxnTerms;
-import io.coordkit.txn.spi.TxnNames;
+import io.coordkit.txn.internal.TxnNames;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;

@@ -1,9 +1,9 @@
 package io.coordkit.etcd.internal;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.config.PercentEncoding;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.Credentials;
+import io.coordkit.config.internal.PercentEncoding;
 import io.coordkit.internal.logging.LogText;
 import java.net.URI;
 import java.net.URISyntaxException;

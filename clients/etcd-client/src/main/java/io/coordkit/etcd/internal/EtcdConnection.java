@@ -2,9 +2,9 @@ package io.coordkit.etcd.internal;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
-import io.coordkit.config.TlsSettings;
 import io.coordkit.config.internal.Credentials;
 import io.coordkit.config.internal.TlsKeys;
+import io.coordkit.config.internal.TlsSettings;
 import io.coordkit.internal.classpath.VersionConflict;
 import io.coordkit.internal.logging.LogText;
 import io.etcd.jetcd.ByteSequence;

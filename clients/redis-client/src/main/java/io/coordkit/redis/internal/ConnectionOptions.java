@@ -1,9 +1,9 @@
 package io.coordkit.redis.internal;
 
 import io.coordkit.config.Settings;
-import io.coordkit.config.TlsSettings;
 import io.coordkit.config.internal.Credentials;
 import io.coordkit.config.internal.TlsKeys;
+import io.coordkit.config.internal.TlsSettings;
 import java.time.Duration;
 import java.util.Optional;
 

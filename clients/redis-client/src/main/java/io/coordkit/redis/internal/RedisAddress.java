@@ -1,9 +1,9 @@
 package io.coordkit.redis.internal;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.config.PercentEncoding;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.Credentials;
+import io.coordkit.config.internal.PercentEncoding;
 import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.internal.logging.LogText;
 import java.net.URI;

@@ -1,7 +1,7 @@
 package io.coordkit.redis.internal;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.config.PercentEncoding;
+import io.coordkit.config.internal.PercentEncoding;
 import io.coordkit.redis.internal.RedisAddress.Topology;
 import java.net.URI;
 import java.net.URISyntaxException;

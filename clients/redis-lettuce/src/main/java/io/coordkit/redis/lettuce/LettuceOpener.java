@@ -1,8 +1,8 @@
 package io.coordkit.redis.lettuce;
 
 import io.coordkit.BackendUnreachableException;
-import io.coordkit.config.TlsSettings;
 import io.coordkit.config.internal.Credentials;
+import io.coordkit.config.internal.TlsSettings;
 import io.coordkit.redis.internal.ConnectionOptions;
 import io.coordkit.redis.internal.ConnectionOptions.Limits;
 import io.coordkit.redis.internal.RedisAddress;

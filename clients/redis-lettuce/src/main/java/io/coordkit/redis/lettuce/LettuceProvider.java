@@ -10,10 +10,10 @@ import java.util.Optional;
  * Connects to Redis at a given URI, through the client library Lettuce. This class can be loaded even if Lettuce is not
  * on the class path.
  */
-public final class LettuceProvider implements RedisClientProvider {
+class LettuceProvider implements RedisClientProvider {
 
-    /** Called by {@link java.util.ServiceLoader}. */
-    public LettuceProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends LettuceProvider {}
 
     @Override
     public String name() {

@@ -2,7 +2,7 @@ package io.coordkit.id.redis;
 
 import io.coordkit.config.Settings;
 import io.coordkit.id.RangeAllocator;
-import io.coordkit.id.RangeAllocators;
+import io.coordkit.id.internal.IdStores;
 import io.coordkit.id.sql.SqlRangeAllocator;
 import io.coordkit.id.sql.SqlRangeOptions;
 import io.coordkit.redis.RedisAccess;
@@ -38,9 +38,10 @@ class RedisLettuceRangeContractTest extends RangeAllocatorContract {
     protected RangeAllocator openWith(String wrongPassword) {
         try (RedisServer strict = RedisServer.start()) {
             strict.command("CONFIG", "SET", "requirepass", "right");
-            return RangeAllocators.open(
-                    strict.uri().replace("redis://", "redis://default:" + wrongPassword + "@"),
-                    new Settings("", Map.of("floor", database())));
+            return IdStores.alone()
+                    .ranges(
+                            strict.uri().replace("redis://", "redis://default:" + wrongPassword + "@"),
+                            new Settings("", Map.of("floor", database())));
         }
     }
 

@@ -2,7 +2,7 @@ package io.coordkit.id.redis;
 
 import io.coordkit.config.Settings;
 import io.coordkit.id.WorkerLeaseSource;
-import io.coordkit.id.WorkerLeases;
+import io.coordkit.id.internal.IdStores;
 import io.coordkit.redis.RedisAccess;
 import io.coordkit.redis.lettuce.LettuceRedis;
 import io.coordkit.testkit.Patiently;
@@ -50,7 +50,7 @@ class RedisLettuceWorkerContractTest extends WorkerLeaseContract {
         try (RedisServer strict = RedisServer.start()) {
             strict.command("CONFIG", "SET", "requirepass", "right");
             String uri = strict.uri().replace("redis://", "redis://default:" + wrongPassword + "@");
-            return WorkerLeases.open(uri, Settings.NONE);
+            return IdStores.alone().workers(uri, Settings.NONE);
         }
     }
 

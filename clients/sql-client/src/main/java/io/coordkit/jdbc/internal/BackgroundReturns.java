@@ -3,7 +3,7 @@ package io.coordkit.jdbc.internal;
 import io.coordkit.internal.CloseDeadline;
 import io.coordkit.internal.budget.BudgetPermit;
 import io.coordkit.internal.budget.ConnectionBudget;
-import io.coordkit.time.Uninterruptibly;
+import io.coordkit.internal.concurrent.Uninterruptibly;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;

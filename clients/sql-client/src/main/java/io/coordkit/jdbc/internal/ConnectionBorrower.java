@@ -2,6 +2,7 @@ package io.coordkit.jdbc.internal;
 
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.concurrent.Uninterruptibly;
 import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.Dialect;
@@ -24,7 +25,6 @@ import io.coordkit.jdbc.internal.pool.UnseenJta;
 import io.coordkit.jdbc.internal.source.OwnSource;
 import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.jdbc.internal.timeout.StatementWatchdog;
-import io.coordkit.time.Uninterruptibly;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;

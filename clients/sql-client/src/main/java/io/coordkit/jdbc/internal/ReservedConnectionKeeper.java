@@ -2,12 +2,12 @@ package io.coordkit.jdbc.internal;
 
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.assembly.PoolReserve;
+import io.coordkit.internal.concurrent.Uninterruptibly;
 import io.coordkit.internal.framework.JoiningSource;
 import io.coordkit.jdbc.internal.pool.ConnectionUse;
 import io.coordkit.jdbc.internal.pool.KnownPool;
 import io.coordkit.jdbc.internal.pool.ReservedConnections;
 import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
-import io.coordkit.time.Uninterruptibly;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;

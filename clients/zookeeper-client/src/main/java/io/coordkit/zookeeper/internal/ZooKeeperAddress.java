@@ -1,10 +1,10 @@
 package io.coordkit.zookeeper.internal;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.config.PercentEncoding;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.Credentials;
 import io.coordkit.config.internal.KeyPrefix;
+import io.coordkit.config.internal.PercentEncoding;
 import io.coordkit.internal.logging.LogText;
 import java.net.URI;
 import java.net.URISyntaxException;

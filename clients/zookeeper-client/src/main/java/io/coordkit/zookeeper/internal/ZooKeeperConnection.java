@@ -40,6 +40,7 @@ public final class ZooKeeperConnection {
      *
      * @param session the session timeout
      * @param keyStart the prefix before these keys, such as {@code worker-}; may be empty
+     * @param isInspected whether an operator's tool connects, which must create nothing
      * @param owner creates the owner. If it fails, this method closes the connection
      */
     public static <T> T open(
@@ -47,8 +48,9 @@ public final class ZooKeeperConnection {
             Duration session,
             Settings settings,
             String keyStart,
+            boolean isInspected,
             Function<ZooKeeperConnection, T> owner) {
-        return VersionConflict.explaining(() -> connect(address, session, settings, keyStart, owner));
+        return VersionConflict.explaining(() -> connect(address, session, settings, keyStart, isInspected, owner));
     }
 
     private static <T> T connect(
@@ -56,9 +58,9 @@ public final class ZooKeeperConnection {
             Duration session,
             Settings settings,
             String keyStart,
+            boolean isInspected,
             Function<ZooKeeperConnection, T> owner) {
         Credentials account = address.credentials(settings, keyStart);
-        boolean isInspected = settings.context().isReadOnly();
         String chroot = address.chroot().isEmpty() ? "" : "/" + address.chroot();
         String top = address.top(settings, keyStart).substring(isInspected ? chroot.length() : 0);
         ZKClientConfig config = ZooKeeperTls.config(address, settings, keyStart);

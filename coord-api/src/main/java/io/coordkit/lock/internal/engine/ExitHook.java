@@ -1,9 +1,9 @@
 package io.coordkit.lock.internal.engine;
 
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.concurrent.Uninterruptibly;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.LockClient;
-import io.coordkit.time.Uninterruptibly;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;

@@ -2,6 +2,7 @@ package io.coordkit.lock.internal.engine;
 
 import io.coordkit.internal.concurrent.BoundedClose;
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.concurrent.Uninterruptibly;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockException;
@@ -11,7 +12,6 @@ import io.coordkit.lock.Mutex;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.observe.CoordEvent.LockRequested;
 import io.coordkit.observe.CoordObserver;
-import io.coordkit.time.Uninterruptibly;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -44,7 +44,6 @@ public final class LockEngine {
 
     final LockBackend backend;
     final LockOptions options;
-    final int leasedRequests;
     final LockRuntime runtime;
     final Function<LockException, String> detail;
     final CoordObserver observer;
@@ -61,18 +60,12 @@ public final class LockEngine {
     private volatile boolean closed;
 
     /**
-     * @param leasedRequests how many waiters with a lease may have a request in the store, for each mutex
      * @param detail returns the message of an exception without the lock's name
      */
     public LockEngine(
-            LockBackend backend,
-            LockOptions options,
-            int leasedRequests,
-            LockRuntime runtime,
-            Function<LockException, String> detail) {
+            LockBackend backend, LockOptions options, LockRuntime runtime, Function<LockException, String> detail) {
         this.backend = backend;
         this.options = options;
-        this.leasedRequests = leasedRequests;
         this.runtime = runtime;
         this.detail = detail;
         this.observer = runtime.observer().forBackend(backend.name());

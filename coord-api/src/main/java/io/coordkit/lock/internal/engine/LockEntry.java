@@ -51,7 +51,7 @@ final class LockEntry {
         this.key = key;
         this.admission = client.options.fair() || key.readWrite()
                 ? Admission.inOrder()
-                : Admission.ofLeases(client.leasedRequests);
+                : Admission.ofLeases(client.options.leasedRequests());
     }
 
     /** Adds a waiter, and returns its driver. Returns null if the caller must try again with the current entry. */

@@ -1,12 +1,12 @@
 package io.coordkit.lock.internal.engine;
 
 import io.coordkit.internal.concurrent.SharedTimer;
+import io.coordkit.internal.concurrent.Uninterruptibly;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockLostException;
 import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.lock.internal.AwaitedRelease;
-import io.coordkit.time.Uninterruptibly;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

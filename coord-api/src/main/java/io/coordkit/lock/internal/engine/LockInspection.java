@@ -2,12 +2,12 @@ package io.coordkit.lock.internal.engine;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.concurrent.Uninterruptibly;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.lock.spi.AdminBackend;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.ReadWriteBackend.Access;
-import io.coordkit.time.Uninterruptibly;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;

@@ -13,10 +13,10 @@ import java.util.Set;
  * {@code keystore}, {@code keystore-password}, {@code user}, {@code password}, {@code password-file} and
  * {@code key-prefix} mean the same as for locks on etcd.
  */
-public final class EtcdRangeProvider implements RangeAllocatorProvider {
+class EtcdRangeProvider implements RangeAllocatorProvider {
 
-    /** Called by {@link java.util.ServiceLoader}. */
-    public EtcdRangeProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends EtcdRangeProvider {}
 
     @Override
     public Set<String> schemes() {

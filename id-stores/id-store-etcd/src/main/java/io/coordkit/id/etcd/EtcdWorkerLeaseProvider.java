@@ -17,10 +17,10 @@ import java.util.Set;
  * etcd have the same settings, but their names lack the prefix {@code worker-}. For example, {@code worker-user} means
  * here what {@code user} means for locks.
  */
-public final class EtcdWorkerLeaseProvider implements WorkerLeaseProvider {
+class EtcdWorkerLeaseProvider implements WorkerLeaseProvider {
 
-    /** Called by {@link java.util.ServiceLoader}. */
-    public EtcdWorkerLeaseProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends EtcdWorkerLeaseProvider {}
 
     @Override
     public Set<String> schemes() {

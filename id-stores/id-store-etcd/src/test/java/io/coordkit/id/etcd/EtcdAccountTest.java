@@ -10,10 +10,9 @@ import io.coordkit.etcd.internal.EtcdAddress;
 import io.coordkit.etcd.internal.EtcdConnection;
 import io.coordkit.id.IdUnavailableException;
 import io.coordkit.id.RangeAllocator;
-import io.coordkit.id.RangeAllocators;
 import io.coordkit.id.WorkerLease;
 import io.coordkit.id.WorkerLeaseSource;
-import io.coordkit.id.WorkerLeases;
+import io.coordkit.id.internal.IdStores;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.Locks;
@@ -108,8 +107,8 @@ class EtcdAccountTest {
         static Application open(String address, Settings plain, Settings worker) {
             return new Application(
                     Locks.open(address, plain, CoordObserver.NONE),
-                    RangeAllocators.open(address, plain),
-                    WorkerLeases.open(address, worker));
+                    IdStores.alone().ranges(address, plain),
+                    IdStores.alone().workers(address, worker));
         }
 
         static Application open(Map<String, String> account) {
@@ -188,10 +187,10 @@ class EtcdAccountTest {
         assertThatThrownBy(() -> Locks.open(uri, settings("", account), CoordObserver.NONE))
                 .isInstanceOf(BackendUnreachableException.class)
                 .hasMessageContainingAll("permission denied", "readwrite", "key-prefix");
-        assertThatThrownBy(() -> RangeAllocators.open(uri, settings("", account)))
+        assertThatThrownBy(() -> IdStores.alone().ranges(uri, settings("", account)))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContainingAll("permission denied", "readwrite", "key-prefix");
-        assertThatThrownBy(() -> WorkerLeases.open(uri, settings("worker-", account)))
+        assertThatThrownBy(() -> IdStores.alone().workers(uri, settings("worker-", account)))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContainingAll("permission denied", "readwrite", "key-prefix");
     }
@@ -230,9 +229,9 @@ class EtcdAccountTest {
     private static void assertEachUseFails(String address, String hint) {
         List<ThrowingCallable> uses = List.of(
                 () -> Locks.open(address, Settings.NONE, CoordObserver.NONE),
-                () -> WorkerLeases.open(address, Settings.NONE),
+                () -> IdStores.alone().workers(address, Settings.NONE),
                 () -> {
-                    try (RangeAllocator ranges = RangeAllocators.open(address, Settings.NONE)) {
+                    try (RangeAllocator ranges = IdStores.alone().ranges(address, Settings.NONE)) {
                         ranges.allocate("order");
                     }
                 });

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.id.RangeAllocator;
-import io.coordkit.id.RangeAllocators;
+import io.coordkit.id.internal.IdStores;
 import io.coordkit.lock.etcd.EtcdLocks;
 import io.coordkit.testkit.server.EtcdServer;
 import io.coordkit.testkit.server.Servers;
@@ -34,8 +34,8 @@ class EtcdConnectionFailureTest {
     void memberThatHangs_doesNotStopRanges() {
         String tag = UUID.randomUUID().toString();
         try (TcpProxy hanging = TcpProxy.to(server.port());
-                RangeAllocator ranges =
-                        RangeAllocators.open("etcd://" + hanging.address() + "," + server.address(), Settings.NONE)) {
+                RangeAllocator ranges = IdStores.alone()
+                        .ranges("etcd://" + hanging.address() + "," + server.address(), Settings.NONE)) {
             long before = hanging.requestedBytes();
             long end;
             do {
@@ -52,7 +52,7 @@ class EtcdConnectionFailureTest {
         TcpProxy member = TcpProxy.to(server.port());
         try (TcpProxy balancer =
                         TcpProxy.to(URI.create("etcd://" + member.address()).getPort());
-                RangeAllocator ranges = RangeAllocators.open("etcd://" + balancer.address(), Settings.NONE)) {
+                RangeAllocator ranges = IdStores.alone().ranges("etcd://" + balancer.address(), Settings.NONE)) {
             String tag = UUID.randomUUID().toString();
             ranges.allocate(tag);
             member.close();

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.coordkit.config.Settings;
 import io.coordkit.id.IdRange;
 import io.coordkit.id.RangeAllocator;
-import io.coordkit.id.RangeAllocators;
+import io.coordkit.id.internal.IdStores;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.id.RangeAllocatorContract;
 import io.coordkit.testkit.server.EtcdServer;
@@ -56,9 +56,9 @@ class EtcdRangeContractTest extends RangeAllocatorContract {
     @Override
     protected RangeAllocator openWith(String wrongPassword) {
         try (EtcdServer strict = StrictEtcd.start()) {
-            Patiently.open(() -> RangeAllocators.open(StrictEtcd.uri(strict, StrictEtcd.PASSWORD), Settings.NONE))
+            Patiently.open(() -> IdStores.alone().ranges(StrictEtcd.uri(strict, StrictEtcd.PASSWORD), Settings.NONE))
                     .close();
-            return RangeAllocators.open(StrictEtcd.uri(strict, wrongPassword), Settings.NONE);
+            return IdStores.alone().ranges(StrictEtcd.uri(strict, wrongPassword), Settings.NONE);
         }
     }
 
@@ -84,7 +84,7 @@ class EtcdRangeContractTest extends RangeAllocatorContract {
     @Test
     void settings_reachEtcd() {
         Settings settings = new Settings("", Map.of("step", "5"));
-        try (RangeAllocator ranges = RangeAllocators.open("etcd://" + server.address(), settings)) {
+        try (RangeAllocator ranges = IdStores.alone().ranges("etcd://" + server.address(), settings)) {
             assertThat(ranges.allocate("by-uri")).isEqualTo(new IdRange(1, 6));
         }
         settings.refuseUnread();

@@ -4,8 +4,9 @@ import io.coordkit.config.Settings;
 import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.config.internal.SegmentSetting;
 import io.coordkit.id.RangeAllocator;
-import io.coordkit.id.RangeAllocators;
+import io.coordkit.id.internal.IdStores;
 import io.coordkit.id.spi.RangeAllocatorProvider;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.redis.internal.PrefixedConnection;
 import io.coordkit.redis.internal.RedisAddress;
 import io.coordkit.redis.internal.RedisClients;
@@ -30,10 +31,10 @@ import java.util.function.Supplier;
  * <p>The setting {@code key-prefix} adds a prefix to all Redis keys: with {@code shop}, they begin with {@code shop:}.
  * Its value is also the default of {@code floor.key-prefix}.
  */
-public final class RedisRangeProvider implements RangeAllocatorProvider {
+class RedisRangeProvider extends PartContext.Aware implements RangeAllocatorProvider {
 
-    /** Called by {@link java.util.ServiceLoader}. */
-    public RedisRangeProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends RedisRangeProvider {}
 
     @Override
     public Set<String> schemes() {
@@ -50,7 +51,7 @@ public final class RedisRangeProvider implements RangeAllocatorProvider {
         return RedisClients.using(client).map(redis -> overFloor(() -> redis, settings));
     }
 
-    private static RangeAllocator overFloor(Supplier<RedisConnection> opener, Settings settings) {
+    private RangeAllocator overFloor(Supplier<RedisConnection> opener, Settings settings) {
         int step = SegmentSetting.STEP.get(settings);
         RedisRangeOptions options = new RedisRangeOptions(
                 step, SegmentSetting.RESERVE.atLeast((long) step).get(settings));
@@ -61,11 +62,7 @@ public final class RedisRangeProvider implements RangeAllocatorProvider {
         }
         Settings floorSettings = settings.below("floor").withDefaults(inherited);
         RangeAllocator floor = SegmentSetting.FLOOR.open(
-                settings,
-                floorUri -> RangeAllocators.open(
-                        floorUri,
-                        floorSettings.withContext(
-                                settings.context().orNamed("ids").below("floor"))));
+                settings, floorUri -> new IdStores(context().below("floor")).ranges(floorUri, floorSettings));
         try {
             floorSettings.refuseUnread();
             RedisConnection redis = PrefixedConnection.of(opener.get(), prefix);

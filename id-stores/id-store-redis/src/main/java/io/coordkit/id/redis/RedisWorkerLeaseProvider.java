@@ -23,10 +23,10 @@ import java.util.Set;
  * <p>The setting {@code worker-key-prefix} adds a prefix to all Redis keys: with {@code shop}, they begin with
  * {@code shop:}.
  */
-public final class RedisWorkerLeaseProvider implements WorkerLeaseProvider {
+class RedisWorkerLeaseProvider implements WorkerLeaseProvider {
 
-    /** Called by {@link java.util.ServiceLoader}. */
-    public RedisWorkerLeaseProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends RedisWorkerLeaseProvider {}
 
     @Override
     public Set<String> schemes() {

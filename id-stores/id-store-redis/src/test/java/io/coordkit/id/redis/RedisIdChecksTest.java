@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
-import io.coordkit.id.RangeAllocators;
+import io.coordkit.id.internal.IdStores;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.server.RedisServer;
 import io.coordkit.testkit.server.Servers;
@@ -28,12 +28,12 @@ class RedisIdChecksTest {
     @Test
     void aServerThatMayEvictRangesIsRefused_andOneThatEvictsOnlyKeysWithATtlIsNot() {
         try (RedisServer server = RedisServer.start("--maxmemory", "100mb", "--maxmemory-policy", "allkeys-lru")) {
-            assertThatThrownBy(() -> RangeAllocators.open(server.uri(), FLOOR))
+            assertThatThrownBy(() -> IdStores.alone().ranges(server.uri(), FLOOR))
                     .isInstanceOf(ConfigurationException.class)
                     .hasMessageContainingAll("allkeys-lru", "104857600", "noeviction");
             RedisIds.workers(server.uri()).close();
             server.command("CONFIG", "SET", "maxmemory-policy", "volatile-lru");
-            RangeAllocators.open(server.uri(), FLOOR).close();
+            IdStores.alone().ranges(server.uri(), FLOOR).close();
         }
     }
 
@@ -43,7 +43,7 @@ class RedisIdChecksTest {
             server.command("ACL", "SETUSER", "blind", "on", ">secret", "~*", "&*", "+@all", "-info");
             String uri = "redis://blind:secret@" + server.address();
             for (ThrowingCallable open :
-                    new ThrowingCallable[] {() -> RangeAllocators.open(uri, FLOOR), () -> RedisIds.workers(uri)}) {
+                    new ThrowingCallable[] {() -> IdStores.alone().ranges(uri, FLOOR), () -> RedisIds.workers(uri)}) {
                 assertThatThrownBy(open)
                         .isInstanceOf(ConfigurationException.class)
                         .hasMessageContainingAll("INFO inside scripts", "+info")

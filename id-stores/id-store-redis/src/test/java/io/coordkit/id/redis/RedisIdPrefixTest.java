@@ -5,9 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.config.Settings;
 import io.coordkit.id.RangeAllocator;
-import io.coordkit.id.RangeAllocators;
 import io.coordkit.id.WorkerLeaseSource;
-import io.coordkit.id.WorkerLeases;
+import io.coordkit.id.internal.IdStores;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.RedisServer;
 import io.coordkit.testkit.server.Servers;
@@ -42,12 +41,12 @@ class RedisIdPrefixTest {
     private RangeAllocator ranges(String prefix) {
         String floor = "jdbc:h2:mem:" + prefix + tag + ";DB_CLOSE_DELAY=-1;WRITE_DELAY=0";
         Settings settings = new Settings("", Map.of("key-prefix", prefix, "floor", floor));
-        return Patiently.open(() -> RangeAllocators.open(uriOf(prefix), settings));
+        return Patiently.open(() -> IdStores.alone().ranges(uriOf(prefix), settings));
     }
 
     private WorkerLeaseSource workers(String prefix) {
         Settings settings = new Settings("", Map.of("worker-key-prefix", prefix));
-        return Patiently.open(() -> WorkerLeases.open(uriOf(prefix), settings));
+        return Patiently.open(() -> IdStores.alone().workers(uriOf(prefix), settings));
     }
 
     private String uriOf(String user) {

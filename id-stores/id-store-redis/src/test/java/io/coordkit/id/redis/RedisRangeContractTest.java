@@ -2,7 +2,7 @@ package io.coordkit.id.redis;
 
 import io.coordkit.config.Settings;
 import io.coordkit.id.RangeAllocator;
-import io.coordkit.id.RangeAllocators;
+import io.coordkit.id.internal.IdStores;
 import io.coordkit.id.sql.SqlRangeAllocator;
 import io.coordkit.id.sql.SqlRangeOptions;
 import io.coordkit.testkit.Patiently;
@@ -42,7 +42,7 @@ class RedisRangeContractTest extends RangeAllocatorContract {
 
     private static RangeAllocator open(RedisServer strict, String password) {
         String floor = "jdbc:h2:mem:" + UUID.randomUUID() + ";DB_CLOSE_DELAY=-1;WRITE_DELAY=0";
-        return RangeAllocators.open(StrictRedis.uri(strict, password), new Settings("", Map.of("floor", floor)));
+        return IdStores.alone().ranges(StrictRedis.uri(strict, password), new Settings("", Map.of("floor", floor)));
     }
 
     @Override

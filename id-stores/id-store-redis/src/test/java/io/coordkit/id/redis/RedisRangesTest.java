@@ -8,7 +8,7 @@ import io.coordkit.config.Settings;
 import io.coordkit.id.IdRange;
 import io.coordkit.id.IdUnavailableException;
 import io.coordkit.id.RangeAllocator;
-import io.coordkit.id.RangeAllocators;
+import io.coordkit.id.internal.IdStores;
 import io.coordkit.id.sql.SqlRangeAllocator;
 import io.coordkit.id.sql.SqlRangeGroup;
 import io.coordkit.id.sql.SqlRangeOptions;
@@ -152,13 +152,13 @@ class RedisRangesTest {
     void settings_reachRedisAndItsFloor() {
         try (RedisServer server = RedisServer.start()) {
             Settings settings = new Settings("", Map.of("floor", floorUrl, "floor.step", "5", "step", "20"));
-            try (RangeAllocator ranges = RangeAllocators.open(server.uri(), settings)) {
+            try (RangeAllocator ranges = IdStores.alone().ranges(server.uri(), settings)) {
                 assertThat(ranges.allocate("order")).isEqualTo(new IdRange(1, 21));
             }
             settings.refuseUnread();
             assertThat(floor.allocate("order").from()).isEqualTo(1_000_001);
 
-            assertThatThrownBy(() -> RangeAllocators.open(server.uri(), Settings.NONE))
+            assertThatThrownBy(() -> IdStores.alone().ranges(server.uri(), Settings.NONE))
                     .isInstanceOf(ConfigurationException.class)
                     .hasMessageContaining("floor");
         }

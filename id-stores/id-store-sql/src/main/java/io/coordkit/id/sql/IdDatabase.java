@@ -1,7 +1,6 @@
 package io.coordkit.id.sql;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.config.Settings;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.QualifiedTable;
@@ -30,13 +29,13 @@ record IdDatabase(DataSource source, Optional<String> schema, Optional<String> i
         return new IdDatabase(source, schema, Optional.empty(), PartContext.alone());
     }
 
-    static IdDatabase of(DataSource source, Optional<String> schema, Settings settings) {
-        return new IdDatabase(source, schema, Optional.empty(), settings.context());
+    static IdDatabase of(DataSource source, Optional<String> schema, PartContext context) {
+        return new IdDatabase(source, schema, Optional.empty(), context);
     }
 
     /** A database to which each call opens a new connection. */
-    static IdDatabase at(String jdbcUrl, DriverLogin login, Optional<String> schema, Settings settings) {
-        boolean isReadOnly = settings.context().isReadOnly();
+    static IdDatabase at(String jdbcUrl, DriverLogin login, Optional<String> schema, PartContext context) {
+        boolean isReadOnly = context.isReadOnly();
         return new IdDatabase(
                 new UrlSource(isReadOnly ? UrlSource.existing(jdbcUrl) : jdbcUrl, login, ANSWER, ANSWER),
                 schema,
@@ -45,7 +44,7 @@ record IdDatabase(DataSource source, Optional<String> schema, Optional<String> i
                         : Dialect.all()
                                 .flatMap(dialect -> dialect.mayVanish(jdbcUrl).stream())
                                 .findFirst(),
-                settings.context());
+                context);
     }
 
     /** Prepares the tables, or only finds them if an operator's tool has opened this database. */

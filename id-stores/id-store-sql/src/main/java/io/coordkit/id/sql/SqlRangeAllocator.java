@@ -3,7 +3,6 @@ package io.coordkit.id.sql;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException.Kind;
-import io.coordkit.config.Settings;
 import io.coordkit.id.IdRange;
 import io.coordkit.id.IdTags;
 import io.coordkit.id.IdUnavailableException;
@@ -11,6 +10,7 @@ import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.RangeGuarantee;
 import io.coordkit.id.internal.CounterSource;
 import io.coordkit.id.internal.RangeCounter;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.SqlClient;
@@ -152,7 +152,7 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
      * @param properties settings for the driver in addition to the URL, usually {@code user} and {@code password}
      */
     public static RangeAllocator connect(String jdbcUrl, Properties properties, SqlRangeOptions options) {
-        return open(IdDatabase.at(jdbcUrl, DriverLogin.of(properties), Optional.empty(), Settings.NONE), options);
+        return open(IdDatabase.at(jdbcUrl, DriverLogin.of(properties), Optional.empty(), PartContext.alone()), options);
     }
 
     static RangeAllocator open(IdDatabase database, SqlRangeOptions options) {

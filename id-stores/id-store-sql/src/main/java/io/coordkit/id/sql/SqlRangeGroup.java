@@ -2,7 +2,6 @@ package io.coordkit.id.sql;
 
 import io.coordkit.CoordException;
 import io.coordkit.CoordException.Kind;
-import io.coordkit.config.Settings;
 import io.coordkit.config.internal.SegmentSetting;
 import io.coordkit.id.IdRange;
 import io.coordkit.id.IdTags;
@@ -12,6 +11,7 @@ import io.coordkit.id.RangeGuarantee;
 import io.coordkit.id.internal.CounterSource;
 import io.coordkit.id.internal.RangeCounter;
 import io.coordkit.id.sql.RangeNumbering.Shared;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.jdbc.internal.source.DriverLogin;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -104,7 +104,7 @@ public final class SqlRangeGroup implements RangeAllocator, CounterSource {
 
     /** As {@link #add(int, DataSource)}, but opens a new connection for each range. */
     public SqlRangeGroup add(int number, String jdbcUrl, Properties properties) {
-        return add(number, IdDatabase.at(jdbcUrl, DriverLogin.of(properties), Optional.empty(), Settings.NONE));
+        return add(number, IdDatabase.at(jdbcUrl, DriverLogin.of(properties), Optional.empty(), PartContext.alone()));
     }
 
     synchronized SqlRangeGroup add(int number, IdDatabase database) {

@@ -5,6 +5,7 @@ import io.coordkit.config.internal.SegmentSetting;
 import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.spi.RangeAllocatorProvider;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.jdbc.internal.source.DriverLogin;
 import java.util.Optional;
 import java.util.Set;
@@ -20,14 +21,14 @@ import javax.sql.DataSource;
  * required and is the greatest number of databases that there can ever be. If you remove a database for good, write
  * {@code -} in its place, so that the others keep their numbers.
  */
-public final class SqlRangeProvider implements RangeAllocatorProvider {
+class SqlRangeProvider extends PartContext.Aware implements RangeAllocatorProvider {
     private static final String REMOVED = "-";
 
     /** A parameter of a URL may contain blanks too. */
     private static final Pattern BETWEEN_URLS = Pattern.compile("(?<!\\s)\\s++(?=jdbc:|-(\\s|$))");
 
-    /** Called by {@link java.util.ServiceLoader}. */
-    public SqlRangeProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends SqlRangeProvider {}
 
     @Override
     public Set<String> schemes() {
@@ -42,7 +43,7 @@ public final class SqlRangeProvider implements RangeAllocatorProvider {
         String[] urls = BETWEEN_URLS.split(uri, -1);
         SqlRangeOptions options = options(settings);
         if (limit.isEmpty() && urls.length == 1) {
-            return SqlRangeAllocator.open(IdDatabase.at(uri, login, schema, settings), options);
+            return SqlRangeAllocator.open(IdDatabase.at(uri, login, schema, context()), options);
         }
         SqlRangeGroup group = SqlRangeGroup.of(
                 limit.orElseThrow(() -> new IllegalArgumentException(
@@ -51,7 +52,7 @@ public final class SqlRangeProvider implements RangeAllocatorProvider {
                 options);
         for (int i = 0; i < urls.length; i++) {
             if (!urls[i].equals(REMOVED)) {
-                group.add(i + 1, IdDatabase.at(urls[i], login, schema, settings));
+                group.add(i + 1, IdDatabase.at(urls[i], login, schema, context()));
             }
         }
         return group;
@@ -67,7 +68,7 @@ public final class SqlRangeProvider implements RangeAllocatorProvider {
     public Optional<RangeAllocator> using(Object client, Settings settings) {
         return client instanceof DataSource dataSource
                 ? Optional.of(SqlRangeAllocator.open(
-                        IdDatabase.of(dataSource, StoreSetting.SCHEMA.find(settings), settings), options(settings)))
+                        IdDatabase.of(dataSource, StoreSetting.SCHEMA.find(settings), context()), options(settings)))
                 : Optional.empty();
     }
 }

@@ -4,6 +4,7 @@ import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.spi.WorkerLeaseProvider;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.jdbc.internal.source.DriverLogin;
 import java.util.Optional;
 import java.util.Set;
@@ -17,10 +18,10 @@ import javax.sql.DataSource;
  * Instead of the password, {@code worker-password-file} can name a file that contains it. {@code worker-schema} is the
  * schema of the table.
  */
-public final class SqlWorkerLeaseProvider implements WorkerLeaseProvider {
+class SqlWorkerLeaseProvider extends PartContext.Aware implements WorkerLeaseProvider {
 
-    /** Called by {@link java.util.ServiceLoader}. */
-    public SqlWorkerLeaseProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends SqlWorkerLeaseProvider {}
 
     @Override
     public Set<String> schemes() {
@@ -29,14 +30,14 @@ public final class SqlWorkerLeaseProvider implements WorkerLeaseProvider {
 
     @Override
     public WorkerLeaseSource open(String uri, Settings settings) {
-        return SqlWorkerLeases.connect(uri, DriverLogin.of(settings, "worker-", uri), settings);
+        return SqlWorkerLeases.connect(uri, DriverLogin.of(settings, "worker-", uri), settings, context());
     }
 
     @Override
     public Optional<WorkerLeaseSource> using(Object client, Settings settings) {
         return client instanceof DataSource dataSource
                 ? Optional.of(SqlWorkerLeases.using(IdDatabase.of(
-                        dataSource, StoreSetting.SCHEMA.after("worker-").find(settings), settings)))
+                        dataSource, StoreSetting.SCHEMA.after("worker-").find(settings), context())))
                 : Optional.empty();
     }
 }

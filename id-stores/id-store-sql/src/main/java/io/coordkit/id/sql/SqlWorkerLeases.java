@@ -6,6 +6,7 @@ import io.coordkit.config.Settings;
 import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.WorkerLeases;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.jdbc.internal.SqlClient;
@@ -79,13 +80,13 @@ public final class SqlWorkerLeases {
      * @param properties settings for the driver in addition to the URL, usually {@code user} and {@code password}
      */
     public static WorkerLeaseSource connect(String jdbcUrl, Properties properties) {
-        return connect(jdbcUrl, DriverLogin.of(properties), Settings.NONE);
+        return connect(jdbcUrl, DriverLogin.of(properties), Settings.NONE, PartContext.alone());
     }
 
-    static WorkerLeaseSource connect(String jdbcUrl, DriverLogin login, Settings settings) {
+    static WorkerLeaseSource connect(String jdbcUrl, DriverLogin login, Settings settings, PartContext context) {
         return WorkerLeases.on(table(
                 IdDatabase.at(
-                        jdbcUrl, login, StoreSetting.SCHEMA.after("worker-").find(settings), settings),
+                        jdbcUrl, login, StoreSetting.SCHEMA.after("worker-").find(settings), context),
                 new UrlSource(jdbcUrl, login, RENEWAL_LIMIT, RENEWAL_LIMIT),
                 "The database " + JdbcUrl.place(jdbcUrl) + " of the worker leases"));
     }

@@ -11,7 +11,7 @@ import io.coordkit.config.Settings;
 import io.coordkit.id.IdRange;
 import io.coordkit.id.IdUnavailableException;
 import io.coordkit.id.RangeAllocator;
-import io.coordkit.id.RangeAllocators;
+import io.coordkit.id.internal.IdStores;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.testkit.server.UrlDataSource;
 import java.sql.Connection;
@@ -104,14 +104,14 @@ class IdSchemaTest {
 
     @Test
     void missingSchema_isNamed() {
-        assertThatThrownBy(() -> RangeAllocators.open(url, new Settings("", Map.of("schema", "nowhere"))))
+        assertThatThrownBy(() -> IdStores.alone().ranges(url, new Settings("", Map.of("schema", "nowhere"))))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContainingAll("Schema 'nowhere' does not exist", "Create the schema");
     }
 
     @Test
     void urlWithABlank_isOneDatabase() {
-        try (RangeAllocator ids = RangeAllocators.open(url + "&options=-c statement_timeout=50s", Settings.NONE)) {
+        try (RangeAllocator ids = IdStores.alone().ranges(url + "&options=-c statement_timeout=50s", Settings.NONE)) {
             assertThat(ids.allocate("order").from()).isEqualTo(1);
         }
     }

@@ -51,10 +51,10 @@ public final class ZooKeeperIds {
      * @throws io.coordkit.BackendUnreachableException if ZooKeeper does not answer
      */
     public static WorkerLeaseSource workers(String uri) {
-        return workers(uri, Settings.NONE);
+        return workers(uri, Settings.NONE, false);
     }
 
-    static WorkerLeaseSource workers(String uri, Settings settings) {
-        return WorkerLeases.on(ZooKeeperWorkers.open(uri, SESSION, settings));
+    static WorkerLeaseSource workers(String uri, Settings settings, boolean isInspected) {
+        return WorkerLeases.on(ZooKeeperWorkers.open(uri, SESSION, settings, isInspected));
     }
 }

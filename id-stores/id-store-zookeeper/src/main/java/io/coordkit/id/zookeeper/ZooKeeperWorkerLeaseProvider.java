@@ -4,6 +4,7 @@ import io.coordkit.config.Settings;
 import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.WorkerLeases;
 import io.coordkit.id.spi.WorkerLeaseProvider;
+import io.coordkit.internal.assembly.PartContext;
 import java.util.Optional;
 import java.util.Set;
 import org.apache.curator.framework.CuratorFramework;
@@ -18,10 +19,10 @@ import org.apache.curator.framework.CuratorFramework;
  * ZooKeeper have the same settings, but their names lack the prefix {@code worker-}. For example, {@code worker-user}
  * means here what {@code user} means for locks.
  */
-public final class ZooKeeperWorkerLeaseProvider implements WorkerLeaseProvider {
+class ZooKeeperWorkerLeaseProvider extends PartContext.Aware implements WorkerLeaseProvider {
 
-    /** Called by {@link java.util.ServiceLoader}. */
-    public ZooKeeperWorkerLeaseProvider() {}
+    /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
+    public static final class Service extends ZooKeeperWorkerLeaseProvider {}
 
     @Override
     public Set<String> schemes() {
@@ -30,7 +31,7 @@ public final class ZooKeeperWorkerLeaseProvider implements WorkerLeaseProvider {
 
     @Override
     public WorkerLeaseSource open(String uri, Settings settings) {
-        return ZooKeeperIds.workers(uri, settings);
+        return ZooKeeperIds.workers(uri, settings, context().isReadOnly());
     }
 
     @Override

@@ -58,15 +58,16 @@ final class ZooKeeperWorkers implements WorkerRecords, WorkerReader {
     }
 
     /** Creates an instance with a connection of its own, after ZooKeeper has answered. */
-    static ZooKeeperWorkers open(String uri, Duration session, Settings settings) {
+    static ZooKeeperWorkers open(String uri, Duration session, Settings settings, boolean isInspected) {
         KeyPrefix prefix = KeyPrefix.of(settings, KEY_START);
-        return ZooKeeperConnection.open(ZooKeeperAddress.parseLiterally(uri), session, settings, KEY_START, own -> {
-            ZooKeeperChecks.requireConnected(own.curator());
-            if (own.hasAccount()) {
-                ZooKeeperChecks.requireAccess(own.curator(), prefix.path(WorkerPaths.TOP));
-            }
-            return new ZooKeeperWorkers(own.curator(), prefix, own::closeWithinLimit);
-        });
+        return ZooKeeperConnection.open(
+                ZooKeeperAddress.parseLiterally(uri), session, settings, KEY_START, isInspected, own -> {
+                    ZooKeeperChecks.requireConnected(own.curator());
+                    if (own.hasAccount()) {
+                        ZooKeeperChecks.requireAccess(own.curator(), prefix.path(WorkerPaths.TOP));
+                    }
+                    return new ZooKeeperWorkers(own.curator(), prefix, own::closeWithinLimit);
+                });
     }
 
     private static WorkerGuarantees guaranteed() {

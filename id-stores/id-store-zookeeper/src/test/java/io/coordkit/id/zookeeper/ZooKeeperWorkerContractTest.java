@@ -33,7 +33,7 @@ class ZooKeeperWorkerContractTest extends WorkerLeaseContract {
     @Override
     protected WorkerLeaseSource open() {
         return WorkerLeases.on(
-                ZooKeeperWorkers.open("zk://" + Servers.shared().zooKeeper().address(), SESSION, Settings.NONE));
+                ZooKeeperWorkers.open("zk://" + Servers.shared().zooKeeper().address(), SESSION, Settings.NONE, false));
     }
 
     /** ZooKeeper accepts every password. Only access to a node can fail later. */

@@ -9,7 +9,7 @@ import io.coordkit.config.Settings;
 import io.coordkit.id.IdUnavailableException;
 import io.coordkit.id.WorkerLease;
 import io.coordkit.id.WorkerLeaseSource;
-import io.coordkit.id.WorkerLeases;
+import io.coordkit.id.internal.IdStores;
 import io.coordkit.testkit.TooLate;
 import io.coordkit.testkit.server.FreePort;
 import io.coordkit.testkit.server.Servers;
@@ -95,7 +95,7 @@ class ZooKeeperWorkerSecurityTest {
         Map<String, String> prefix = Map.of("worker-key-prefix", "apps/shop");
         Settings own = new Settings("", prefix).withClients(Map.of("zookeeper", curator.usingNamespace("space")));
         try (WorkerLeaseSource first = open("zk://" + server.address() + "/space", prefix);
-                WorkerLeaseSource second = WorkerLeases.open("app:zookeeper", own)) {
+                WorkerLeaseSource second = IdStores.alone().workers("app:zookeeper", own)) {
             first.acquire("order", 2, WINDOW);
             second.acquire("order", 2, WINDOW);
         }
@@ -138,6 +138,6 @@ class ZooKeeperWorkerSecurityTest {
     }
 
     private static WorkerLeaseSource open(String uri, Map<String, String> settings) {
-        return WorkerLeases.open(uri, new Settings("", settings));
+        return IdStores.alone().workers(uri, new Settings("", settings));
     }
 }

@@ -3,6 +3,7 @@ package io.coordkit.kafka.internal;
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.Utf8File;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.outbox.spi.DestinationProvider;
 import java.io.IOException;
 import java.io.StringReader;
@@ -21,7 +22,7 @@ import org.apache.kafka.clients.producer.Producer;
 import org.apache.kafka.clients.producer.ProducerConfig;
 
 /** Opens destinations by the URIs that {@link io.coordkit.kafka.KafkaMessages} describes. */
-public final class KafkaDestinationProvider implements DestinationProvider {
+public final class KafkaDestinationProvider extends PartContext.Aware implements DestinationProvider {
     private static final Pattern ADDRESS =
             Pattern.compile("(?://(?<brokers>[^/]+)/)?(?<topic>[\\w.-]+)(?:\\?config=(?<file>[^&\\x00]+))?");
     private static final Pattern BROKER = Pattern.compile("(?:[\\w.-]+|\\[[\\p{XDigit}:.]+]):\\d{1,5}");
@@ -37,7 +38,7 @@ public final class KafkaDestinationProvider implements DestinationProvider {
     @Override
     public Remote open(URI uri, Settings settings, Duration callTimeout) {
         Matcher address = parse(uri);
-        return new TopicDestination.FromUri(() -> producerSettings(address, settings), address.group("topic"));
+        return new TopicDestination.FromUri(() -> producerSettings(address), address.group("topic"));
     }
 
     private static Matcher parse(URI uri) {
@@ -55,12 +56,12 @@ public final class KafkaDestinationProvider implements DestinationProvider {
     }
 
     /** A URI with brokers gets nothing from the framework, whose login may be for another cluster. */
-    private static Map<String, Object> producerSettings(Matcher address, Settings settings) {
+    private Map<String, Object> producerSettings(Matcher address) {
         String topic = address.group("topic");
         String brokers = address.group("brokers");
         Map<String, Object> config = new HashMap<>();
         if (brokers == null) {
-            config.putAll(ProducerSettings.copyForOutbox(settings.context().service().kafkaProducer, "-" + topic));
+            config.putAll(ProducerSettings.copyForOutbox(context().service().kafkaProducer, "-" + topic));
         }
         if (address.group("file") != null) {
             load(Path.of(address.group("file"))).forEach((key, value) -> config.put(key.toString(), value));

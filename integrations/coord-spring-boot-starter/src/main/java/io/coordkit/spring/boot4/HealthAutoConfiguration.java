@@ -18,7 +18,7 @@ import org.springframework.context.annotation.Bean;
 @AutoConfiguration(after = CoordkitAutoConfiguration.class)
 @ConditionalOnClass(ConditionalOnEnabledHealthIndicator.class)
 @ConditionalOnEnabledHealthIndicator("coordkit")
-public class HealthAutoConfiguration {
+class HealthAutoConfiguration {
 
     @Bean
     @ConditionalOnBean(PartsHealth.class)

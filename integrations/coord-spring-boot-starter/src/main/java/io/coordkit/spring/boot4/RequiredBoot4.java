@@ -3,7 +3,7 @@ package io.coordkit.spring.boot4;
 import io.coordkit.spring.internal.RequiredBoot;
 
 /** Checks that the application uses Spring Boot 4. */
-public final class RequiredBoot4 extends RequiredBoot {
+final class RequiredBoot4 extends RequiredBoot {
 
     /** Called by Spring Boot. */
     public RequiredBoot4() {

@@ -3,7 +3,7 @@ package io.coordkit.spring.boot3;
 import io.coordkit.spring.internal.RequiredBoot;
 
 /** Checks that the application uses Spring Boot 3. */
-public final class RequiredBoot3 extends RequiredBoot {
+final class RequiredBoot3 extends RequiredBoot {
 
     /** Called by Spring Boot. */
     public RequiredBoot3() {

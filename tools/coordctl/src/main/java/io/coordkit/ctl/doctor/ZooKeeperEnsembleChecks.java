@@ -33,8 +33,8 @@ final class ZooKeeperEnsembleChecks {
         boolean isForLocks = store.use() == Use.LOCKS;
         ZooKeeperAddress address =
                 isForLocks ? ZooKeeperAddress.parse(store.uri()) : ZooKeeperAddress.parseLiterally(store.uri());
-        ZooKeeperConnection connection =
-                ZooKeeperConnection.open(address, store.ttl(), store.settings(), store.keyStart(), opened -> opened);
+        ZooKeeperConnection connection = ZooKeeperConnection.open(
+                address, store.ttl(), store.settings(), store.keyStart(), false, opened -> opened);
         try {
             CuratorFramework curator = connection.curator().usingNamespace(null); // Curator would create the chroot
             if (!curator.blockUntilConnected((int) list.timeout().toMillis(), TimeUnit.MILLISECONDS)) {

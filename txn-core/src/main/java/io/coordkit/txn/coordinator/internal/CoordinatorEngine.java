@@ -1,7 +1,7 @@
 package io.coordkit.txn.coordinator.internal;
 
+import io.coordkit.internal.concurrent.Uninterruptibly;
 import io.coordkit.observe.CoordEvent;
-import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.LocalWork;
@@ -13,11 +13,11 @@ import io.coordkit.txn.core.internal.InquiryAnswers;
 import io.coordkit.txn.core.internal.participant.UndoableStep;
 import io.coordkit.txn.core.internal.sql.SqlLogAccess;
 import io.coordkit.txn.internal.TxnCommands;
+import io.coordkit.txn.internal.TxnNames;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnFacts;
-import io.coordkit.txn.spi.TxnNames;
 import io.coordkit.txn.spi.TxnProposal;
 import io.coordkit.txn.spi.TxnRecord;
 import java.time.Duration;

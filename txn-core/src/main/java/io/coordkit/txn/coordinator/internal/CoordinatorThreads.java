@@ -2,10 +2,10 @@ package io.coordkit.txn.coordinator.internal;
 
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.concurrent.Uninterruptibly;
 import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.time.Scheduler;
-import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.sql.LogDatabase;
 import java.time.Duration;

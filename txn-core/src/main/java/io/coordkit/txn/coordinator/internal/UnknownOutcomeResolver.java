@@ -1,8 +1,8 @@
 package io.coordkit.txn.coordinator.internal;
 
 import io.coordkit.internal.concurrent.SharedTimer;
+import io.coordkit.internal.concurrent.Uninterruptibly;
 import io.coordkit.internal.logging.Runbook;
-import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.LogUnavailableException;
 import io.coordkit.txn.spi.TxnFacts;

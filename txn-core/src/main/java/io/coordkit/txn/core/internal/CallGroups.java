@@ -1,6 +1,6 @@
 package io.coordkit.txn.core.internal;
 
-import io.coordkit.time.Uninterruptibly;
+import io.coordkit.internal.concurrent.Uninterruptibly;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;

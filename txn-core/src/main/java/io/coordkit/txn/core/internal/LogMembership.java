@@ -1,16 +1,16 @@
 package io.coordkit.txn.core.internal;
 
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.concurrent.Uninterruptibly;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Runbook;
 import io.coordkit.time.Scheduler;
 import io.coordkit.time.Scheduler.Scheduled;
-import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.LogUnavailableException;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.internal.TxnNames;
 import io.coordkit.txn.spi.CoordinatorLease;
 import io.coordkit.txn.spi.TxnLog;
-import io.coordkit.txn.spi.TxnNames;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

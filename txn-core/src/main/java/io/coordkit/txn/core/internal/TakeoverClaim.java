@@ -1,6 +1,6 @@
 package io.coordkit.txn.core.internal;
 
-import io.coordkit.txn.spi.TxnNames;
+import io.coordkit.txn.internal.TxnNames;
 import io.coordkit.txn.spi.TxnRecord;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;

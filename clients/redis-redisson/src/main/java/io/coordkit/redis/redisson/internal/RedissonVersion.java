@@ -1,7 +1,7 @@
 package io.coordkit.redis.redisson.internal;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.config.TlsSettings;
+import io.coordkit.config.internal.TlsSettings;
 import io.netty.channel.EventLoopGroup;
 import io.netty.channel.nio.NioEventLoopGroup;
 import java.io.IOException;

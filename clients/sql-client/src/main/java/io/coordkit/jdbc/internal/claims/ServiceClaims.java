@@ -4,6 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.Setting;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.concurrent.Backoff;
 import io.coordkit.internal.concurrent.BoundedClose;
 import io.coordkit.internal.concurrent.Threads;
@@ -48,8 +49,8 @@ public final class ServiceClaims {
     public record Service(Optional<String> name, Optional<Others> others) {
         public static final Service UNNAMED = new Service(Optional.empty(), Optional.empty());
 
-        public static Service of(Settings part, Setting<String> others) {
-            return new Service(part.context().serviceName(), part.choice(others.name(), Others.class));
+        public static Service of(Settings part, PartContext context, Setting<String> others) {
+            return new Service(context.serviceName(), part.choice(others.name(), Others.class));
         }
     }
 

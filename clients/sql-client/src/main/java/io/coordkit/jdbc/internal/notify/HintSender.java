@@ -2,10 +2,10 @@ package io.coordkit.jdbc.internal.notify;
 
 import io.coordkit.internal.concurrent.Backoff;
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.concurrent.Uninterruptibly;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.background.BackgroundLoop;
-import io.coordkit.time.Uninterruptibly;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,11 +1,11 @@
 package io.coordkit.jdbc.internal.notify;
 
+import io.coordkit.internal.concurrent.Uninterruptibly;
 import io.coordkit.internal.sql.DriverTypes;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.jdbc.internal.SqlSession;
-import io.coordkit.time.Uninterruptibly;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;

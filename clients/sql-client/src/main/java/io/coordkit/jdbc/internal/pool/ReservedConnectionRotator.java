@@ -1,9 +1,9 @@
 package io.coordkit.jdbc.internal.pool;
 
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.concurrent.Uninterruptibly;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.jdbc.internal.background.BackgroundLoop;
-import io.coordkit.time.Uninterruptibly;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;

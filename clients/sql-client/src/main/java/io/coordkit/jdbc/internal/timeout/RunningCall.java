@@ -1,7 +1,7 @@
 package io.coordkit.jdbc.internal.timeout;
 
+import io.coordkit.internal.concurrent.Uninterruptibly;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.time.Uninterruptibly;
 import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.sql.Statement;

@@ -2,6 +2,7 @@ package io.coordkit.spring.internal.participant;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.assembly.PartOpener;
+import io.coordkit.internal.assembly.ParticipantProvider;
 import io.coordkit.spring.OnConfirmList;
 import io.coordkit.spring.Participant;
 import io.coordkit.spring.internal.transaction.ManagedTransactions;
@@ -9,7 +10,6 @@ import io.coordkit.txn.ParticipantSteps;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.tcc.GuardedParticipant;
-import io.coordkit.txn.tcc.SettingsTccProvider;
 import java.util.List;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -58,7 +58,7 @@ record ParticipantParts(ConfigurableListableBeanFactory beans, ServedParticipant
     @SuppressWarnings("unchecked") // the codecs follow the declaration of the bean
     private ParticipantSteps<Object, Object> checked(Object bean, ResolvableType generic) {
         ParticipantSteps<Object, Object> steps = (ParticipantSteps<Object, Object>) bean;
-        if (!new SettingsTccProvider().takes(steps)) {
+        if (!ParticipantProvider.isForTcc(steps)) {
             throw new ConfigurationException("Bean '" + declared.bean()
                     + "' has no try, confirm and cancel. For sagas, define a bean of the type GuardedSagaParticipant");
         }

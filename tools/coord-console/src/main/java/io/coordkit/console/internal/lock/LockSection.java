@@ -16,7 +16,7 @@ import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.lock.LockAdmin;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockStatus;
-import io.coordkit.lock.Locks;
+import io.coordkit.lock.internal.engine.LockOpener;
 import io.coordkit.observe.CoordObserver;
 import java.time.InstantSource;
 import java.util.Arrays;
@@ -67,7 +67,7 @@ public final class LockSection implements Section, AutoCloseable {
             throw new ConfigurationException(settings.fullKey("uri") + " keeps the locks in the application's memory,"
                     + " where no other process sees them. Use the console inside the application");
         }
-        return Locks.open(uri, PartContext.inspecting(settings), CoordObserver.NONE);
+        return LockOpener.open(uri, settings, PartContext.inspecting("locks"), CoordObserver.NONE);
     }
 
     @Override

@@ -1,8 +1,8 @@
 package io.coordkit.txn.core.internal.files;
 
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.concurrent.Uninterruptibly;
 import io.coordkit.internal.logging.LogText;
-import io.coordkit.time.Uninterruptibly;
 import io.coordkit.txn.TxnException;
 import java.io.IOException;
 import java.time.Duration;
