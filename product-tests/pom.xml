@@ -14,8 +14,7 @@
   <description>Tests that need several modules together, and checks of the structure of all modules</description>
 
   <properties>
-    <!-- With a name below testkit, a released jar does not take these tests for a module of another release. -->
-    <module.name>io.coordkit.testkit.product</module.name>
+    <module.name>io.coordkit.product</module.name>
   </properties>
 
   <dependencies>

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.lock.Mutex;
@@ -67,9 +68,9 @@ abstract class AnswerRules extends OrderRules {
         assertThatThrownBy(mutex::tryAcquire)
                 .isInstanceOf(LockUnreachableException.class)
                 .hasMessageContaining(name)
-                .hasMessageContaining("TTL of " + ttl)
+                .hasMessageContaining("TTL of " + LogText.duration(ttl))
                 .hasMessageContaining("round trip")
-                .hasMessageMatching("(?s).*answered PT[0-9.]+S after the request.*");
+                .hasMessageMatching("(?s).*answered [0-9.]+ m?s after the request.*");
         Throwable failure = catchThrowable(() -> mutex.acquire(ttl.multipliedBy(3)));
         if (failure instanceof LockUnreachableException silent
                 && String.valueOf(silent.getMessage()).contains("has not answered")) {

@@ -41,7 +41,7 @@ import java.util.stream.Stream;
 /**
  * Runs one gid three times, on two logs that have the same name. A seed chooses the log, the participants, the order
  * and the requests of each run. The first run may die before its decision, and the later ones die at the given point.
- * The seed does not fix the timing of threads. Uses only classes that release 3 has.
+ * The seed does not fix the timing of threads.
  */
 final class RepeatedRuns implements AutoCloseable {
     private static final String WRONG_EFFECTS = "the effects differ from the committed branches";

@@ -157,11 +157,11 @@ final class LockRequest {
         return true;
     }
 
-    /** Returns the error for a lock that had expired when the answer arrived. Released contracts expect ISO-8601 here. */
+    /** Returns the error for a lock that had expired when the answer arrived. */
     Throwable tooLate(Answer.Granted granted) {
-        return new IllegalStateException("the store answered " + sinceSent()
-                + " after the request, but grants the lock for only " + granted.validFor()
-                + ". Either the TTL of " + timing.ttl()
+        return new IllegalStateException("the store answered " + LogText.duration(sinceSent())
+                + " after the request, but grants the lock for only " + LogText.duration(granted.validFor())
+                + ". Either the TTL of " + LogText.duration(timing.ttl())
                 + " is shorter than the round trip, or this process was paused. Set a TTL of several round trips");
     }
 
