@@ -38,6 +38,7 @@ final class JtaShop implements AutoCloseable {
         int effects;
     }
 
+    @SuppressWarnings("deprecation") // Hibernate's platform for a standalone Narayana
     private static final class FlushingLast extends JBossStandAloneJtaPlatform {
         private static final long serialVersionUID = 1L;
 
