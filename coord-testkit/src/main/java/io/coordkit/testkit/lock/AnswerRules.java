@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
-import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.lock.Mutex;
@@ -65,10 +64,11 @@ abstract class AnswerRules extends OrderRules {
         DelegatingBackend slow = new DelegatingBackend(openBackend());
         Mutex mutex = client(slow, ttl).mutex(name);
         slow.delayAnswers(ttl.plus(ttl.dividedBy(4)));
+        String namesTtl = "TTL of " + (ttl.toSeconds() == 0 ? ttl.toMillis() + " ms" : ttl.toSeconds());
         assertThatThrownBy(mutex::tryAcquire)
                 .isInstanceOf(LockUnreachableException.class)
                 .hasMessageContaining(name)
-                .hasMessageContaining("TTL of " + LogText.duration(ttl))
+                .hasMessageContaining(namesTtl)
                 .hasMessageContaining("round trip")
                 .hasMessageMatching("(?s).*answered [0-9.]+ m?s after the request.*");
         Throwable failure = catchThrowable(() -> mutex.acquire(ttl.multipliedBy(3)));
@@ -76,7 +76,7 @@ abstract class AnswerRules extends OrderRules {
                 && String.valueOf(silent.getMessage()).contains("has not answered")) {
             throw silent; // the machine paused, and no answer came during the wait
         }
-        assertThat(failure).isInstanceOf(LockUnreachableException.class).hasMessageContaining("TTL of " + ttl);
+        assertThat(failure).isInstanceOf(LockUnreachableException.class).hasMessageContaining(namesTtl);
         client(ttl).mutex(name).acquire(patience()).close();
     }
 }
