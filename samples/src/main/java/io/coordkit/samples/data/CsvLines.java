@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * Reads a table as people and spreadsheets save it. Columns are found by their names, in any order and in upper or
@@ -151,8 +152,12 @@ final class CsvLines {
 
     /** Two stray quotes are valid CSV: they turn the rows between them into one cell with line breaks. */
     private boolean hidesRow(List<String> lines) {
-        return lines.subList(1, lines.size() - 1).stream()
-                .anyMatch(line -> header.fits(CsvHeader.split(line, header.separator())));
+        return lines.subList(1, lines.size() - 1).stream().anyMatch(this::isRow)
+                || Stream.of(lines.get(0), lines.get(lines.size() - 1)).allMatch(line -> isRow(line.replace("\"", "")));
+    }
+
+    private boolean isRow(String line) {
+        return header.fits(CsvHeader.split(line, header.separator()));
     }
 
     /**

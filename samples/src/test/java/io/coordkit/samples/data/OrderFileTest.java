@@ -67,7 +67,8 @@ class OrderFileTest {
                 "O-1,ann,\"A,1",
                 "\"O-1\"x,ann,A,1",
                 "O-1,\"ann,A,1\nO-2,bob,A,1\nO-3,cid\",A,1",
-                "O-1,\"ann,A,1\nO-2,bob,A\",1"
+                "O-1,\"ann,A,1\nO-2,bob,A\",1",
+                "O-1,\"ann,A,1\nO-2,bob\",A,1"
             })
     void strayQuote_refusesTheFile_andSwallowsNoLine(String lines) {
         assertThatThrownBy(() -> read(line("O-0,\"two\r\nlines\",A,1\n\n" + lines)))
