@@ -63,7 +63,8 @@ class InternalPackagesTest {
             // Tools. Only coordctl connects to stores itself.
             modules("coord-console coordctl")
                     .mayUse("internal internal.assembly id.internal saga.internal txn.internal"),
-            modules("coord-console").mayUse("internal.server lock.internal lock.internal.engine outbox.internal"),
+            modules("coord-console coordctl").mayUse("lock.internal.engine"),
+            modules("coord-console").mayUse("internal.server lock.internal outbox.internal"),
             modules("coordctl coord-spring").mayUse("console.internal console.internal.section console.internal.web"),
             modules("coordctl")
                     .mayUse("console.internal.id console.internal.lock console.internal.outbox console.internal.saga"

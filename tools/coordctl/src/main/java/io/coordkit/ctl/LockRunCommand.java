@@ -5,6 +5,7 @@ import io.coordkit.config.Settings;
 import io.coordkit.config.internal.LockSetting;
 import io.coordkit.ctl.job.LockedJob;
 import io.coordkit.ctl.job.ProgramPath;
+import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.SecretMasking;
@@ -14,8 +15,8 @@ import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockLostException;
 import io.coordkit.lock.LockTimeoutException;
 import io.coordkit.lock.LockUnreachableException;
-import io.coordkit.lock.Locks;
 import io.coordkit.lock.Mutex;
+import io.coordkit.lock.internal.engine.LockOpener;
 import io.coordkit.observe.CoordObserver;
 import java.io.IOException;
 import java.time.Duration;
@@ -96,7 +97,8 @@ final class LockRunCommand implements Subcommand {
         }
         Duration ttl = LockSetting.TTL.get(settings);
         StopSignal stop = call.closeLater(StopSignal.watch());
-        LockClient locks = call.closeLater(Locks.open(uri, settings, CoordObserver.NONE));
+        LockClient locks = call.closeLater(
+                LockOpener.open(uri, settings, PartContext.alone().orNamed("locks"), CoordObserver.NONE));
         Mutex mutex = atLeast.isZero()
                 ? locks.mutex(name)
                 : locks.mutex(name).withLease(atLeast, atLeast.compareTo(ttl) > 0 ? atLeast : ttl);
