@@ -5,8 +5,6 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.coordkit.ConfigurationException;
 import java.io.IOException;
 import java.io.InputStream;
-import java.nio.ByteBuffer;
-import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
@@ -17,20 +15,21 @@ public final class Utf8File {
 
     private Utf8File() {}
 
-    /** Returns the content without a byte order mark, or throws a {@link ConfigurationException}. */
+    /**
+     * Returns the content without a byte order mark, or throws a {@link ConfigurationException}. Invalid bytes do no harm
+     * in a comment or in another program's setting, so pass each value that you use to {@link #requireDecoded}.
+     */
     public static String read(Path file) {
         try (InputStream in = Files.newInputStream(file)) {
             byte[] bytes = in.readNBytes(MAX_BYTES + 1);
             if (bytes.length > MAX_BYTES) {
                 throw new ConfigurationException(file + " has more than 1 MB. Name a file with settings");
             }
-            String text = UTF_8.newDecoder().decode(ByteBuffer.wrap(bytes)).toString();
-            if (text.indexOf('\0') >= 0) { // UTF-16 without a byte order mark can be valid UTF-8
-                throw notUtf8(file);
+            String text = new String(bytes, UTF_8);
+            if (text.indexOf('\0') >= 0) { // as in UTF-16
+                throw new ConfigurationException(file + " is not UTF-8 text. Save it as UTF-8");
             }
             return text.startsWith("\uFEFF") ? text.substring(1) : text;
-        } catch (CharacterCodingException e) {
-            throw notUtf8(file);
         } catch (NoSuchFileException e) {
             throw new ConfigurationException("The file " + file + " does not exist", e);
         } catch (IOException e) {
@@ -38,8 +37,13 @@ public final class Utf8File {
         }
     }
 
-    private static ConfigurationException notUtf8(Path file) {
-        return new ConfigurationException(file + " is not UTF-8 text. Save it as UTF-8. In a properties file, write"
-                + " characters outside ASCII as escapes such as \\u00fc, which all programs read alike");
+    /** Returns the value of a key, unless a part of it was not valid UTF-8. */
+    public static String requireDecoded(String key, String value, String origin) {
+        if (value.indexOf('\uFFFD') >= 0) {
+            throw new ConfigurationException("The value of " + key + " in " + origin + " is not UTF-8 text. In a"
+                    + " properties file, write characters outside ASCII as escapes such as \\u00fc, which all programs"
+                    + " read alike. Save any other file as UTF-8");
+        }
+        return value;
     }
 }

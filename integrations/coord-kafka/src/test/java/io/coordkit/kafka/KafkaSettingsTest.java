@@ -107,7 +107,8 @@ class KafkaSettingsTest {
         "UTF-8, '\uFEFF', linger.ms",
         "UTF-16LE, '\uFEFF', is not UTF-8",
         "UTF-16BE, '', is not UTF-8",
-        "ISO-8859-1, ü, is not UTF-8"
+        "ISO-8859-1, client.id=ü;, is not UTF-8",
+        "ISO-8859-1, '# ü\n', linger.ms"
     })
     void firstLineOfAFile_countsAfterAByteOrderMark_andOtherEncodingsAreRejected(
             Charset charset, String start, String reason, @TempDir Path folder) throws IOException {

@@ -85,6 +85,7 @@ public final class KafkaDestinationProvider extends PartContext.Aware implements
             throw new ConfigurationException(
                     file + " has a malformed Unicode escape. Write each backslash in a value twice", e);
         }
+        properties.forEach((key, value) -> Utf8File.requireDecoded(key.toString(), value.toString(), file.toString()));
         return properties;
     }
 

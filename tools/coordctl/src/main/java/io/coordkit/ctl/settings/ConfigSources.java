@@ -1,6 +1,7 @@
 package io.coordkit.ctl.settings;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.config.internal.Utf8File;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -25,7 +26,9 @@ record ConfigSources(List<ConfigSource> all, List<String> profiles) {
 
     /** Returns the value without placeholders; empty if it is missing or blank. */
     Optional<String> get(String key) {
-        return raw(key).map(text -> resolve(key, text).strip()).filter(text -> !text.isEmpty());
+        return raw(key).map(
+                        text -> Utf8File.requireDecoded(key, resolve(key, text).strip(), origin(key)))
+                .filter(text -> !text.isEmpty());
     }
 
     /** Returns the elements of a list. */

@@ -11,6 +11,7 @@ import org.springframework.boot.BootstrapRegistry.InstanceSupplier;
 import org.springframework.boot.DefaultBootstrapContext;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.context.config.ConfigDataException;
+import org.springframework.boot.context.config.InactiveConfigDataAccessException;
 import org.springframework.boot.context.properties.bind.BindException;
 import org.springframework.core.env.AbstractEnvironment;
 import org.springframework.core.env.MapPropertySource;
@@ -25,6 +26,9 @@ final class SpringLoader extends AbstractEnvironment {
             Map.of("spring.config.on-not-found", "ignore", "spring.profiles.validate", "false");
 
     private static final class Document extends MapPropertySource {
+        /** Matches what makes a name unique. */
+        static final String SUFFIX = " [0-9a-f-]{36}";
+
         final ConfigSource content;
 
         Document(ConfigSource content) {
@@ -53,9 +57,10 @@ final class SpringLoader extends AbstractEnvironment {
         try {
             ConfigDataEnvironmentPostProcessor.applyTo(environment, null, context);
         } catch (BindException | ConfigDataException | IllegalArgumentException | IllegalStateException e) {
-            // Without the cause, which can quote a value.
-            throw new ConfigurationException(
-                    "Spring Boot rejects these settings: " + SecretMasking.hide(String.valueOf(e.getMessage())));
+            // Other causes can quote a value.
+            Throwable shown = e.getCause() instanceof InactiveConfigDataAccessException inactive ? inactive : e;
+            String message = String.valueOf(shown.getMessage()).replaceAll(Document.SUFFIX, "");
+            throw new ConfigurationException("Spring Boot rejects these settings: " + SecretMasking.hide(message));
         }
         return environment;
     }

@@ -8,6 +8,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -58,13 +59,38 @@ class ApplicationSettingsTest {
         }
     }
 
+    /** Spring Boot reads a properties file as ISO 8859-1, so applications have such files. */
+    @Test
+    void otherEncoding_inACommentOrAnUnusedValue_doesNoHarm() throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("a.properties"),
+                "# Größe\nshop.title=Bücher\ncoordkit.locks.password=gr\\u00fcn",
+                StandardCharsets.ISO_8859_1);
+
+        assertThat(read(file, null, Map.of()).part("locks").text("password")).contains("grün");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"spring.profiles: prod", "spring.config.activate.on-profile: prod\nsite: s3cret"})
+    void refusalOfSpringBoot_namesTheFileAndTheKey(String document) throws IOException {
+        Path file = Files.writeString(
+                folder.resolve("a.yml"), "spring.config.import: optional:./${site:b}.yml\n---\n" + document);
+
+        assertThatThrownBy(() -> read(file, null, Map.of()))
+                .hasMessageContainingAll(
+                        "Spring Boot rejects", "a.yml", document.contains("site") ? "'site'" : "'spring.profiles'")
+                .hasMessageNotContaining("s3cret")
+                .message()
+                .doesNotContainPattern("[0-9a-f-]{36}");
+    }
+
     @ParameterizedTest
     @CsvSource({"UTF-16,s3cret", "UTF-16LE,s3cret", "UTF-16BE,s3cret", "ISO-8859-1,s3cretü"})
     void otherEncoding_isRejectedWithItsCause(Charset charset, String password) throws IOException {
         for (String name : List.of("a.properties", "a.yml")) {
             Path file = Files.writeString(folder.resolve(name), "coordkit.locks.password: " + password, charset);
 
-            assertThatThrownBy(() -> read(file, null, Map.of()))
+            assertThatThrownBy(() -> read(file, null, Map.of()).part("locks"))
                     .isInstanceOf(ConfigurationException.class)
                     .hasMessageContainingAll(name, "is not UTF-8")
                     .hasMessageNotContaining("s3cret");
