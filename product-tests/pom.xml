@@ -14,7 +14,8 @@
   <description>Tests that need several modules together, and checks of the structure of all modules</description>
 
   <properties>
-    <module.name>io.coordkit.product</module.name>
+    <!-- Processes of release 8 run with this jar. Without a name below testkit, they reject it as a module of another release. -->
+    <module.name>io.coordkit.testkit.product</module.name>
   </properties>
 
   <dependencies>

@@ -6,6 +6,7 @@ import io.coordkit.product.fixtures.Database;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TestSize;
+import io.coordkit.testkit.internal.ReleasedJars;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -36,13 +37,13 @@ class BacklogsSideBySideTest {
     @ParameterizedTest
     @FieldSource("UPGRADED")
     void currentProcess_worksBesideAReleasedOne_andTakesOver(Database kind) throws Exception {
-        assertTakesOver(kind, Released.classPath(), CURRENT);
+        assertTakesOver(kind, ReleasedJars.classPath(), CURRENT);
     }
 
     @ParameterizedTest
     @FieldSource("ROLLED_BACK")
     void releasedProcess_worksBesideACurrentOne_andTakesOver(Database kind) throws Exception {
-        assertTakesOver(kind, CURRENT, Released.classPath());
+        assertTakesOver(kind, CURRENT, ReleasedJars.classPath());
     }
 
     private void assertTakesOver(Database kind, String ofVictim, String ofSurvivor) throws Exception {

@@ -8,6 +8,7 @@ import io.coordkit.outbox.OutboxAdmin;
 import io.coordkit.product.fixtures.Database;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.Patiently;
+import io.coordkit.testkit.internal.ReleasedJars;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.outbox.SqlOutbox;
 import java.io.IOException;
@@ -50,7 +51,7 @@ class DeadlyMessageTest {
             assertThat(admin.show(deadly).orElseThrow().lastError()).contains("5 processes have died");
 
             String later = send(outbox, "c", "healthy");
-            assertThat(diesBefore(() -> admin.show(later).isEmpty(), Released.classPath(), url))
+            assertThat(diesBefore(() -> admin.show(later).isEmpty(), ReleasedJars.classPath(), url))
                     .isFalse();
             assertThat(admin.messages("mail", null, "", 3))
                     .extracting(OutboxAdmin.Waiting::id)

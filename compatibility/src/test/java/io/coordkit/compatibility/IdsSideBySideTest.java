@@ -12,6 +12,7 @@ import io.coordkit.product.fixtures.Database;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TestSize;
+import io.coordkit.testkit.internal.ReleasedJars;
 import io.coordkit.testkit.server.Servers;
 import java.io.Writer;
 import java.nio.file.Files;
@@ -120,7 +121,7 @@ class IdsSideBySideTest {
                                     .flatMap(tag -> ((SnowflakeIds) kit.ids(tag)).view().workers().stream())
                                     .noneMatch(WorkerRecords.Entry::taken));
             try (ChildJvm released = ChildJvm.startOn(
-                    Released.classPath(), IdProcess.class, output(0), arguments.toArray(String[]::new))) {
+                    ReleasedJars.classPath(), IdProcess.class, output(0), arguments.toArray(String[]::new))) {
                 Patiently.await("the released process has its numbers", LONG_ENOUGH, () -> Files.exists(ids(0)));
                 renewals.isShut = false;
                 Patiently.await("all losses are noticed", LONG_ENOUGH, () -> renewals.lost.size() == tags.size());

@@ -24,6 +24,7 @@ import io.coordkit.lock.Mutex;
 import io.coordkit.product.fixtures.LockStore;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.Patiently;
+import io.coordkit.testkit.internal.ReleasedJars;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -60,7 +61,7 @@ class LeaseChangesSideBySideTest {
     void startReleased(@TempDir Path answers) {
         directory = answers;
         released = ChildJvm.startOn(
-                Released.classPath(), LockCommands.class, answers.resolve("output"), answers.toString());
+                ReleasedJars.classPath(), LockCommands.class, answers.resolve("output"), answers.toString());
     }
 
     @AfterAll

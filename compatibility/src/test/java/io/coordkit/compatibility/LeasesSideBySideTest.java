@@ -7,6 +7,7 @@ import io.coordkit.lock.LockClient;
 import io.coordkit.lock.Locks;
 import io.coordkit.product.fixtures.Database;
 import io.coordkit.testkit.ChildJvm;
+import io.coordkit.testkit.internal.ReleasedJars;
 import io.coordkit.testkit.server.Servers;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -52,7 +53,7 @@ class LeasesSideBySideTest {
         Path output = directory.resolve("output");
         String[] arguments = Stream.concat(Stream.of(answers.toString(), ofCurrent, ofReleased), stores.stream())
                 .toArray(String[]::new);
-        try (ChildJvm released = ChildJvm.startOn(Released.classPath(), LeaseProcess.class, output, arguments)) {
+        try (ChildJvm released = ChildJvm.startOn(ReleasedJars.classPath(), LeaseProcess.class, output, arguments)) {
             assertThat(released.waitFor(LONG_ENOUGH))
                     .as("%s", Files.readString(output))
                     .hasValue(0);

@@ -2,6 +2,7 @@ package io.coordkit.compatibility;
 
 import io.coordkit.product.fixtures.Database;
 import io.coordkit.product.fixtures.LockStore;
+import io.coordkit.testkit.internal.ReleasedJars;
 import io.coordkit.testkit.lock.LockProcessesContract;
 import io.coordkit.testkit.server.Servers;
 import java.io.File;
@@ -55,7 +56,7 @@ class LocksSideBySideTest {
     @Nested
     class OnRedisWithTwoLibraries extends ThreeKinds {
         OnRedisWithTwoLibraries() {
-            super(0, withoutRedisson(Released.classPath()));
+            super(0, withoutRedisson(ReleasedJars.classPath()));
         }
 
         @Override
@@ -68,7 +69,7 @@ class LocksSideBySideTest {
     @Tag("topology")
     class OnRedisClusterWithTwoLibraries extends ThreeKinds {
         OnRedisClusterWithTwoLibraries() {
-            super(1, Released.classPath());
+            super(1, ReleasedJars.classPath());
         }
 
         @Override
@@ -80,7 +81,7 @@ class LocksSideBySideTest {
     @Nested
     class OnRedlockWithTwoLibraries extends ThreeKinds {
         OnRedlockWithTwoLibraries() {
-            super(2, Released.classPath());
+            super(2, ReleasedJars.classPath());
         }
 
         @Override

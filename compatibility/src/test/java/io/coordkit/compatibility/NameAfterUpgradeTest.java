@@ -11,6 +11,7 @@ import io.coordkit.Coordkit;
 import io.coordkit.product.fixtures.Bookshop;
 import io.coordkit.product.fixtures.Database;
 import io.coordkit.testkit.ChildJvm;
+import io.coordkit.testkit.internal.ReleasedJars;
 import io.coordkit.txn.tcc.OutsideCall;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,8 +29,8 @@ class NameAfterUpgradeTest {
         Path output = folder.resolve("output");
         List<OutsideCall> calls = new CopyOnWriteArrayList<>();
         try (Bookshop database = new Bookshop(Database.POSTGRESQL);
-                ChildJvm old =
-                        ChildJvm.startOn(Released.classPath(), UnnamedShop.class, output, database.pool.getJdbcUrl())) {
+                ChildJvm old = ChildJvm.startOn(
+                        ReleasedJars.classPath(), UnnamedShop.class, output, database.pool.getJdbcUrl())) {
             assertThat(old.waitFor(MAX_WAIT.multipliedBy(2)))
                     .as(() -> contentOf(output.toFile()))
                     .hasValue(0);

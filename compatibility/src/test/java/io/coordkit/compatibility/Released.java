@@ -4,30 +4,19 @@ import static org.assertj.core.api.Assertions.linesOf;
 
 import io.coordkit.product.fixtures.Database;
 import io.coordkit.testkit.internal.ReleasedJars;
-import java.io.File;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.params.provider.Arguments;
 
-/** Locates the data of each release by its number, and builds the class path of the last one. */
+/** Locates the data of each release by its number. */
 final class Released {
     private static final Path HOME = Path.of("released").toAbsolutePath();
     private static final List<String> COMMITS = linesOf(HOME.resolve("commits.txt"));
 
     static final int LAST = COMMITS.size();
     static final List<Integer> ALL = since(1);
-
-    private static final Set<String> TEST_CODE = Set.of("compatibility", "product-tests");
-    private static final Pattern MODULE = Pattern.compile(".*[/\\\\]([a-z0-9-]+)[/\\\\]target[/\\\\][^/\\\\]+");
-    private static final Pattern INSTALLED =
-            Pattern.compile(".*[/\\\\]io[/\\\\]coordkit[/\\\\]([a-z0-9-]+)[/\\\\][^/\\\\]+[/\\\\][^/\\\\]+\\.jar");
 
     private Released() {}
 
@@ -47,39 +36,8 @@ final class Released {
         return HOME.resolve("data").resolve(COMMITS.get(release - 1)).resolve(name);
     }
 
-    /**
-     * The class path of this process, with the last release's jar instead of each module. A module without a jar in that
-     * release is left out, so that current code never passes for released code.
-     */
-    static String classPath() {
-        return Stream.of(System.getProperty("java.class.path").split(File.pathSeparator, -1))
-                .flatMap(Released::replace)
-                .collect(Collectors.joining(File.pathSeparator));
-    }
-
     /** The class path for one of several processes, which are released and current in turn. */
     static String classPathInTurn(int process) {
-        return process % 2 == 0 ? classPath() : System.getProperty("java.class.path");
-    }
-
-    private static Stream<String> replace(String entry) {
-        String module = module(entry);
-        if (module.isEmpty() || TEST_CODE.contains(module)) {
-            return Stream.of(entry);
-        }
-        return Stream.of(ReleasedJars.folder().resolve(module + ".jar"))
-                .filter(Files::exists)
-                .map(Path::toString);
-    }
-
-    /** The module of a class path entry; empty for a library. */
-    private static String module(String entry) {
-        for (Pattern pattern : new Pattern[] {INSTALLED, MODULE}) {
-            Matcher matcher = pattern.matcher(entry);
-            if (matcher.matches()) {
-                return matcher.group(1);
-            }
-        }
-        return "";
+        return process % 2 == 0 ? ReleasedJars.classPath() : System.getProperty("java.class.path");
     }
 }

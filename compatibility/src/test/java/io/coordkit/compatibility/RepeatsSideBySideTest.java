@@ -3,6 +3,7 @@ package io.coordkit.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.testkit.ChildJvm;
+import io.coordkit.testkit.internal.ReleasedJars;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -33,7 +34,7 @@ class RepeatsSideBySideTest {
         try (ChildJvm one = ChildJvm.start(
                         RepeatingShop.class, directory.resolve("current"), current.toArray(String[]::new));
                 ChildJvm other = ChildJvm.startOn(
-                        Released.classPath(),
+                        ReleasedJars.classPath(),
                         RepeatingShop.class,
                         directory.resolve("released"),
                         released.toArray(String[]::new))) {

@@ -15,6 +15,7 @@ import io.coordkit.product.fixtures.Database;
 import io.coordkit.sql.SqlFence;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.Patiently;
+import io.coordkit.testkit.internal.ReleasedJars;
 import io.coordkit.testkit.server.EtcdServer;
 import io.coordkit.testkit.server.RedisServer;
 import io.coordkit.txn.core.FileTxnLog;
@@ -44,7 +45,7 @@ final class StoredData {
     public static void main(String[] arguments) throws Exception {
         if (arguments.length == 0) {
             try (ChildJvm released = ChildJvm.startOn(
-                    Released.classPath(), StoredData.class, Path.of("target/stored-data.log"), "write")) {
+                    ReleasedJars.classPath(), StoredData.class, Path.of("target/stored-data.log"), "write")) {
                 System.out.println("exit status " + released.waitFor(Duration.ofMinutes(15)));
             }
             return;

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.Test;
 @Tag("compatibility")
 class LastResourceBesideReleaseTest extends LastResourceKillTest {
     private Child startRelease(String name) throws IOException {
-        String classPath = ReleasedJars.classPath("coord-api", "sql-client", "txn-core", "txn-2pc");
+        String classPath = ReleasedJars.classPath();
         Child released = start(classPath, name, shop.url());
         released.awaitLine("/txn-2pc.jar");
         return released;

@@ -18,8 +18,7 @@ final class ReleasedLogs implements AutoCloseable {
     private final BiFunction<Object, String, List<String>> user;
 
     ReleasedLogs() {
-        URL[] path = Stream.of(ReleasedJars.classPath("coord-api", "sql-client", "txn-core")
-                        .split(File.pathSeparator, -1))
+        URL[] path = Stream.of(ReleasedJars.classPath().split(File.pathSeparator, -1))
                 .map(entry -> url(Path.of(entry)))
                 .toArray(URL[]::new);
         classes = new URLClassLoader(path, ClassLoader.getPlatformClassLoader());
