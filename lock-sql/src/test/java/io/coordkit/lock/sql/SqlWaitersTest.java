@@ -57,6 +57,7 @@ class SqlWaitersTest {
                 Crowd polling = new Crowd(mariaDb)) {
             Thread.sleep(LONG_WAIT.toMillis());
             long began = System.nanoTime();
+            int listeningBefore = notified.listening.get();
             long notifiedBefore = notified.statements.statements();
             long pollingBefore = polling.statements.statements();
             int reservingBefore = polling.reserving.get();
@@ -65,6 +66,7 @@ class SqlWaitersTest {
                 Thread.sleep(MEASURED.dividedBy(RELEASES).toMillis());
             }
             long notifiedCost = notified.statements.statements() - notifiedBefore;
+            int listenerChanges = notified.listening.get() - listeningBefore;
             long pollingCost = polling.statements.statements() - pollingBefore;
             int reservingCost = polling.reserving.get() - reservingBefore;
             Duration measured = Duration.ofNanos(System.nanoTime() - began);
@@ -75,9 +77,12 @@ class SqlWaitersTest {
                     1000.0 * notifiedCost / measured.toMillis(),
                     1000.0 * pollingCost / measured.toMillis());
             // Each client sends one query per interval, and one more at most because of when the measurement begins.
+            // On a slow machine, the listener exchanges its connection meanwhile. Each client then polls once when the
+            // listener stops, once when it listens again, and at the short interval in between.
+            long extraPolls = 1 + listenerChanges * measured.dividedBy(SqlWakeups.MAX_POLL);
             assertThat(notifiedCost)
                     .isPositive()
-                    .isLessThanOrEqualTo((measured.dividedBy(SqlWakeups.POLL_WITH_NOTIFICATIONS) + 1) * CLIENTS
+                    .isLessThanOrEqualTo((measured.dividedBy(SqlWakeups.POLL_WITH_NOTIFICATIONS) + extraPolls) * CLIENTS
                             + RELEASES * QUERIES_PER_RELEASE);
             assertThat(polling.wakeUps)
                     .as("wake-ups although the lock was never free")
@@ -92,7 +97,11 @@ class SqlWaitersTest {
     /** Clients that wait for a lock that another one holds, with a data source in common. */
     private static final class Crowd implements AutoCloseable {
         private final AtomicInteger reserving = new AtomicInteger();
+        private final AtomicInteger listening = new AtomicInteger();
         private final WatchedDataSource statements = new WatchedDataSource(sql -> {
+            if (sql.contains("LISTEN ")) {
+                listening.incrementAndGet();
+            }
             if (sql.startsWith("SELECT name FROM") || sql.contains("SET reserved_until")) {
                 reserving.incrementAndGet();
             }
