@@ -69,6 +69,11 @@ public final class PrefixedConnection implements RedisConnection {
     }
 
     @Override
+    public void replaceSilent() {
+        redis.replaceSilent();
+    }
+
+    @Override
     public boolean keepsOrder() {
         return redis.keepsOrder();
     }

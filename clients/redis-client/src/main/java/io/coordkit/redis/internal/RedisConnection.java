@@ -2,6 +2,7 @@ package io.coordkit.redis.internal;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.redis.RedisAccess;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
@@ -15,6 +16,8 @@ import java.util.stream.Stream;
  * one short line, and its cause is the exception of the client library. Thread-safe.
  */
 public interface RedisConnection extends RedisAccess {
+    /** How long {@link #replaceSilent} waits for an answer. */
+    Duration PING_LIMIT = Duration.ofMillis(1_500);
 
     /**
      * Runs a script on the primary that stores the first key.
@@ -69,6 +72,12 @@ public interface RedisConnection extends RedisAccess {
     void unsubscribe(String channel);
 
     /**
+     * Sends {@code PING} over the connections, and replaces those that do not answer in time. Leaves alone a connection
+     * on which the application waits for an answer. Does not block.
+     */
+    void replaceSilent();
+
+    /**
      * Whether a server normally carries out calls in the order in which they are made, because they share a connection.
      */
     boolean keepsOrder();
@@ -96,10 +105,7 @@ public interface RedisConnection extends RedisAccess {
      *
      * @throws ConfigurationException if this client cannot open them
      */
-    default DirectAccess direct() {
-        throw new ConfigurationException(
-                "replica-acks needs a newer jar of redis-redisson or redis-lettuce. Use one version of all modules");
-    }
+    DirectAccess direct();
 
     /** Returns the connection behind the public type. */
     static RedisConnection of(RedisAccess access) {

@@ -171,6 +171,11 @@ final class LettuceConnection implements RedisConnection {
     }
 
     @Override
+    public void replaceSilent() {
+        topology.callFailed(PING_LIMIT);
+    }
+
+    @Override
     public boolean keepsOrder() {
         return true;
     }

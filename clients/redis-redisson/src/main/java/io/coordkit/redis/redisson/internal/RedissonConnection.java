@@ -109,7 +109,16 @@ public final class RedissonConnection implements RedisConnection {
 
     private void replaceIfSilent(Throwable failure) {
         if (owned && RedissonFailure.isTimeout(failure)) {
+            replaceSilent();
+        }
+    }
+
+    @Override
+    public void replaceSilent() {
+        if (owned) {
             reconnects.replaceSilent();
+        } else {
+            reconnects.replaceSilentUnlessInUse(() -> pipeline.stream().flatMap(RedissonPipeline::borrowed));
         }
     }
 

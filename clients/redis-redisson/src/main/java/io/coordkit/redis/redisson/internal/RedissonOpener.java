@@ -28,6 +28,9 @@ final class RedissonOpener {
     private static final int IDLE_CONNECTIONS = 2;
     private static final int CHANNELS_PER_CONNECTION = 256;
     private static final Duration BETWEEN_SENTINEL_SCANS = Duration.ofMillis(500);
+    /** Well within the grace period, in which holders must find the new primary. Redisson's default is 5 s. */
+    private static final Duration BETWEEN_CLUSTER_SCANS = Duration.ofSeconds(1);
+
     private static final DelayStrategy RECONNECT_DELAY =
             new EqualJitterDelay(Duration.ofMillis(100), Duration.ofSeconds(1));
 
@@ -59,7 +62,10 @@ final class RedissonOpener {
                         .setConnectionPoolSize(limits.connections())
                         .setSubscriptionConnectionMinimumIdleSize(0)
                         .setSubscriptionConnectionPoolSize(1);
-            case CLUSTER -> masters(config.useClusterServers(), limits).addNodeAddress(uris);
+            case CLUSTER ->
+                masters(config.useClusterServers(), limits)
+                        .setScanInterval((int) BETWEEN_CLUSTER_SCANS.toMillis())
+                        .addNodeAddress(uris);
             case SENTINEL ->
                 masters(config.useSentinelServers(), limits)
                         .setCheckSentinelsList(false) // one sentinel is enough to find the others

@@ -12,6 +12,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.UnaryOperator;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
@@ -72,6 +73,11 @@ final class RedissonPipeline {
         return Optional.ofNullable(manager.getWriteEntry(manager.calcSlot(names.get(0))))
                 .map(this::loanAt)
                 .map(loan -> loan.send(encoded(parameters)));
+    }
+
+    /** The connections that carry only calls of this class now. */
+    Stream<RedisConnection> borrowed() {
+        return loans.values().stream().map(loan -> loan.connection);
     }
 
     /** For each text, Redisson would borrow a buffer from Netty's pool, which is a large part of a call's work. */

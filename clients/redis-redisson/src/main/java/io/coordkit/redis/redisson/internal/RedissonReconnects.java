@@ -1,10 +1,14 @@
 package io.coordkit.redis.redisson.internal;
 
+import static io.coordkit.redis.internal.RedisConnection.PING_LIMIT;
+
 import io.coordkit.internal.concurrent.SharedTimer;
 import io.coordkit.internal.logging.Throttle;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
@@ -12,6 +16,7 @@ import org.redisson.client.RedisConnection;
 import org.redisson.client.codec.StringCodec;
 import org.redisson.client.protocol.CommandData;
 import org.redisson.client.protocol.RedisCommands;
+import org.redisson.connection.ClientConnectionsEntry;
 import org.redisson.connection.MasterSlaveEntry;
 
 /**
@@ -26,7 +31,7 @@ final class RedissonReconnects {
 
     private final RedissonClient client;
     private final Throttle reconnects = new Throttle(BETWEEN_RECONNECTS, System::nanoTime);
-    private final Throttle checks = new Throttle(ANSWER_LIMIT, System::nanoTime);
+    private final Throttle checks = new Throttle(PING_LIMIT, System::nanoTime);
 
     RedissonReconnects(RedissonClient client) {
         this.client = client;
@@ -64,30 +69,55 @@ final class RedissonReconnects {
      */
     void replaceSilent() {
         if (checks.tryPass()) {
-            connections().filter(RedisConnection::isActive).forEach(RedissonReconnects::closeIfSilent);
+            connections().forEach(connection -> closeIfSilent(connection, () -> true));
         }
     }
 
-    private static void closeIfSilent(RedisConnection connection) {
+    /**
+     * As {@link #replaceSilent}, for a client of the application. Redisson would send a command again whose connection is
+     * closed, although the server may only be slow. So this closes none that the application has taken from the pool.
+     *
+     * @param ours the connections that Coordkit has taken from the pool
+     */
+    void replaceSilentUnlessInUse(Supplier<Stream<RedisConnection>> ours) {
+        Supplier<Stream<RedisConnection>> unused = () -> Stream.concat(
+                ours.get(),
+                primaries().flatMap(primary -> primary.getConnectionsHolder().getFreeConnections().stream()));
+        if (checks.tryPass()) {
+            unused.get()
+                    .forEach(connection ->
+                            closeIfSilent(connection, () -> unused.get().anyMatch(connection::equals)));
+        }
+    }
+
+    private static void closeIfSilent(RedisConnection connection, BooleanSupplier mayClose) {
+        if (!connection.isActive()) {
+            return;
+        }
         var channel = connection.getChannel();
         var unused = connection
-                .async(ANSWER_LIMIT.toMillis(), StringCodec.INSTANCE, RedisCommands.PING)
+                .async(PING_LIMIT.toMillis(), StringCodec.INSTANCE, RedisCommands.PING)
                 .whenComplete((answer, failure) -> {
-                    if (failure != null && RedissonFailure.isTimeout(failure)) {
+                    if (failure != null && RedissonFailure.isTimeout(failure) && mayClose.getAsBoolean()) {
                         var unusedClose = channel.close();
                     }
                 });
     }
 
-    /** The connections to primaries, for commands and for subscriptions. None if the application wraps its client. */
+    /** The connections to primaries, for commands and for subscriptions. */
     private Stream<RedisConnection> connections() {
+        return primaries()
+                .flatMap(primary -> Stream.<RedisConnection>concat(
+                        primary.getConnectionsHolder().getAllConnections().stream(),
+                        primary.getPubSubConnectionsHolder().getAllConnections().stream()));
+    }
+
+    /** None if the application wraps its client. */
+    private Stream<ClientConnectionsEntry> primaries() {
         if (!(client instanceof Redisson redisson) || redisson.isShuttingDown()) {
             return Stream.empty();
         }
         return redisson.getCommandExecutor().getConnectionManager().getEntrySet().stream()
-                .map(MasterSlaveEntry::getEntry)
-                .flatMap(primary -> Stream.<RedisConnection>concat(
-                        primary.getConnectionsHolder().getAllConnections().stream(),
-                        primary.getPubSubConnectionsHolder().getAllConnections().stream()));
+                .map(MasterSlaveEntry::getEntry);
     }
 }
