@@ -33,6 +33,11 @@ public final class StoreSetting {
             .byDefault(0)
             .help("Redis: how many replicas must [acknowledge](lock-stores.md#replica-acknowledgement) each"
                     + " acquisition, lease and renewal, so that a failover keeps the lock. Set it in all processes.");
+    public static final Setting<Duration> GRACE_PERIOD = TABLE.duration("grace-period", "5s", "0s", "1m")
+            .help(
+                    "Redis: how long no lock is granted after a [restart or failover](lock-stores.md#restarts-and-failovers),"
+                            + " so that holders can reclaim theirs. With `0s`, a lock can then have two holders. Set it in all"
+                            + " processes.");
     public static final Setting<Duration> MAX_TTL = TABLE.duration("max-ttl", "30s", "100ms", "1d")
             .help("Redlock: the longest `ttl` or lease. Set the same value for all clients. A restarted server"
                     + " grants no locks for this time.");

@@ -95,4 +95,13 @@ public interface Candidacy {
         return CompletableFuture.failedStage(
                 new UnsupportedOperationException("This lock backend does not support polls of a lease"));
     }
+
+    /**
+     * Returns why this request has lost its lock, if the backend has learnt of that by itself. Such a backend runs the
+     * request's {@code wake} action, and the client then calls this method. So the holder is told at once, and not at
+     * the next renewal or poll. Must not block.
+     */
+    default Optional<String> knownLoss() {
+        return Optional.empty();
+    }
 }

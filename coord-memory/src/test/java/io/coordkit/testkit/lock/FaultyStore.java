@@ -1,5 +1,6 @@
 package io.coordkit.testkit.lock;
 
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -12,8 +13,15 @@ import org.jspecify.annotations.Nullable;
 final class FaultyStore {
     private final Map<String, Lock> locks = new ConcurrentHashMap<>();
 
+    /** For how long a name is busy after its first use. */
+    volatile Duration reservation = Duration.ZERO;
+
     Lock lock(String name) {
-        return locks.computeIfAbsent(name, key -> new Lock());
+        return locks.computeIfAbsent(name, key -> new Lock(reservation));
+    }
+
+    Set<String> names() {
+        return locks.keySet();
     }
 
     /** One lock. Guarded by itself. The lock client holds no guard while it calls a backend or is woken. */
@@ -29,8 +37,12 @@ final class FaultyStore {
 
         long highest;
         long freeAt;
-        long reservedUntil = System.nanoTime();
+        long reservedUntil;
         int requests;
         boolean asleep; // wake-ups are dropped
+
+        Lock(Duration reservation) {
+            reservedUntil = System.nanoTime() + reservation.toNanos();
+        }
     }
 }

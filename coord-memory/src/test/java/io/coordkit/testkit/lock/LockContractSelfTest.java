@@ -134,6 +134,16 @@ class LockContractSelfTest {
                 private final List<DelegatingBackend> wires = new ArrayList<>();
 
                 @Override
+                public void start() {
+                    if (fault == LockFault.L92_A_RESTART_FORGETS_THE_LOCKS) {
+                        known.names().forEach(store::forget);
+                    } else if (fault == LockFault.L93_A_RESTARTED_STORE_SAYS_BUSY) {
+                        known.reservation = Duration.ofSeconds(2);
+                    }
+                    super.start();
+                }
+
+                @Override
                 public void pause() {
                     super.pause();
                     if (fault == LockFault.L16_A_STORE_THAT_HANGS_IS_WAITED_FOR) {
@@ -171,6 +181,12 @@ class LockContractSelfTest {
         @Override
         protected boolean queuesInOrder() {
             return takesTurns();
+        }
+
+        /** Most other faults would also show after a restart. */
+        @Override
+        protected boolean reclaimsLocks() {
+            return fault == LockFault.NONE || Set.of("L92", "L93").contains(fault.rule());
         }
 
         @Override

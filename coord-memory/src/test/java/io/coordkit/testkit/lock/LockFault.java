@@ -128,7 +128,9 @@ enum LockFault {
     L88_NEWCOMERS_OVERTAKE("L33", "L87"),
     /** The client is fair. */
     L89_EACH_LEASED_WAITER_HAS_A_REQUEST("L26", "L83"),
-    L90_A_REFUSED_TRY_STAYS_QUEUED;
+    L90_A_REFUSED_TRY_STAYS_QUEUED,
+    L92_A_RESTART_FORGETS_THE_LOCKS("L29", "L30"),
+    L93_A_RESTARTED_STORE_SAYS_BUSY;
 
     private final String mayShowIn;
 

@@ -6,7 +6,7 @@ import java.util.function.UnaryOperator;
 
 /** A store in memory for one test. */
 class OwnMemory implements OwnStore {
-    private final MemoryLocks store = MemoryLocks.create();
+    final MemoryLocks store = MemoryLocks.create();
     private final UnaryOperator<LockBackend> face;
 
     /** @param face wraps each backend of the store */

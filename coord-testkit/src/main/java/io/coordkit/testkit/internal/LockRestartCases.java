@@ -38,6 +38,12 @@ public abstract class LockRestartCases {
         return connect(LockOptions.DEFAULTS.withTtl(ttl));
     }
 
+    /** Makes the server lose all its data. */
+    protected void forgetLocks() {
+        server.kill9();
+        server.restartEmpty();
+    }
+
     @BeforeEach
     protected final void start() {
         server = startServer();
@@ -86,8 +92,7 @@ public abstract class LockRestartCases {
             Hold held = client.mutex("sku").acquire(MAX_WAIT);
             Future<Long> lostAt = lostAt(held);
             CompletableFuture<Hold> waiting = waitingIn(other);
-            server.kill9();
-            server.restartEmpty();
+            forgetLocks();
             get(lostAt);
             assertThat(held.isHeld()).isFalse();
             get(waiting).close();

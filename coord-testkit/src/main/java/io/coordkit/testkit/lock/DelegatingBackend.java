@@ -266,6 +266,11 @@ final class DelegatingBackend implements LockBackend {
         }
 
         @Override
+        public Optional<String> knownLoss() {
+            return candidacy.knownLoss();
+        }
+
+        @Override
         public CompletionStage<Void> abandon() {
             throwIfThrowing();
             return allCut ? noAnswer() : onAbandon.apply(counted(candidacy.abandon()));

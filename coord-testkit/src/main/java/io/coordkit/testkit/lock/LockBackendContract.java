@@ -23,7 +23,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
  */
 @Tag("contract")
 @ExtendWith(Conformance.class)
-public abstract class LockBackendContract extends TurnRules {
+public abstract class LockBackendContract extends RestartRules {
     @Rule
     void L15_badInputIsRefusedWithItsValue() {
         LockClient client = client(LONG_TTL);

@@ -17,6 +17,7 @@ import io.coordkit.lock.Locks;
 import io.coordkit.lock.Mutex;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.testkit.Conformance;
 import io.coordkit.testkit.TooLate;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -102,6 +103,22 @@ abstract class LockContract {
     /** Whether the waiters of all clients get a mutex in the order of their arrival. Override this to promise L88. */
     protected boolean queuesInOrder() {
         return false;
+    }
+
+    /**
+     * Whether holders keep their locks even if the store restarts without its data. Override this to promise L92 and
+     * L93.
+     */
+    protected boolean reclaimsLocks() {
+        return false;
+    }
+
+    /** Returns {@code promised}, and notes a rule that does not apply for the report. */
+    boolean promises(boolean promised, String part, String rule) {
+        if (!promised) {
+            Conformance.notPromised(getClass(), part, rule);
+        }
+        return promised;
     }
 
     /** How many locks one client holds in rule L27. */

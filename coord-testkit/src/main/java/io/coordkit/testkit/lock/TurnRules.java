@@ -10,7 +10,6 @@ import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.ReadWriteBackend.Access;
-import io.coordkit.testkit.Conformance;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.Rule;
 import java.util.ArrayList;
@@ -55,13 +54,6 @@ abstract class TurnRules extends BurstRules {
         if (promises(queuesInOrder(), "a queue", "L88") && !hasNoLeases("L88")) {
             takeTurns(watchedClient(), watchedClient(), watchedClient());
         }
-    }
-
-    private boolean promises(boolean promised, String part, String rule) {
-        if (!promised) {
-            Conformance.notPromised(getClass(), part, rule);
-        }
-        return promised;
     }
 
     /** Each caller asks again right after its release. A hold lasts until the store has answered all other requests. */

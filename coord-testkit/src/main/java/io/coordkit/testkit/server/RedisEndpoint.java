@@ -82,11 +82,7 @@ public final class RedisEndpoint implements AutoCloseable {
      */
     public synchronized RedisServer failOver() {
         RedisServer old = primary;
-        RedisServer next = servers.stream()
-                .filter(server -> server != old)
-                .findFirst()
-                .orElseThrow(() -> new IllegalStateException(uri() + " has no replica"));
-        Await.until(() -> old.info("slave0").contains("state=online"), TIMEOUT, next + " to follow " + old);
+        RedisServer next = followingReplica();
         old.command("FAILOVER");
         Await.until(
                 () -> next.info("role").equals("master")
@@ -96,6 +92,40 @@ public final class RedisEndpoint implements AutoCloseable {
         network.redirect(next.port());
         primary = next;
         return next;
+    }
+
+    /** Promotes the replica, but leaves the address with the old primary. So a failover loses all later writes. */
+    public synchronized void promoteReplica() {
+        RedisServer replica = followingReplica();
+        long written = Long.parseLong(primary.info("master_repl_offset"));
+        Await.until(
+                () -> Long.parseLong(replica.info("master_repl_offset")) >= written, TIMEOUT, replica + " to catch up");
+        replica.command("REPLICAOF", "NO", "ONE");
+    }
+
+    /**
+     * Leads new connections to the server that {@link #promoteReplica} has promoted.
+     *
+     * @return the old primary, which keeps its connections until the test kills or pauses it
+     */
+    public synchronized RedisServer leadToReplica() {
+        RedisServer old = primary;
+        primary = replica();
+        network.redirect(primary.port());
+        return old;
+    }
+
+    private RedisServer replica() {
+        return servers.stream()
+                .filter(server -> server != primary)
+                .findFirst()
+                .orElseThrow(() -> new IllegalStateException(uri() + " has no replica"));
+    }
+
+    private RedisServer followingReplica() {
+        RedisServer replica = replica();
+        Await.until(() -> primary.info("slave0").contains("state=online"), TIMEOUT, replica + " to follow " + primary);
+        return replica;
     }
 
     @Override

@@ -35,6 +35,11 @@ import java.util.zip.CRC32;
  * is the candidate that received it, or empty for a reader. {@code !CANDIDATE} is the reason for a forced
  * release</td></tr>
  * <tr><td>{@code ck:{b}:h}</td><td>the highest grant in the bucket. This key never expires</td></tr>
+ * <tr><td>{@code ck:{b}:{term}:h}</td><td>the marker of the bucket, which never expires. The value is {@code CHECKED TERM}.
+ * {@code CHECKED} is the server time in ms at which the term was last confirmed. {@code TERM} is
+ * {@code RUN:CAUSE:BEGAN}: the first 12 digits of the server's {@code run_id} if it tells them, then {@code new},
+ * {@code restarted} or {@code promoted}, and the server time in ms. If the server had counted as new before,
+ * {@code :SINCE} follows. The name ends like that of the highest grant, because accounts may be limited to such patterns</td></tr>
  * <tr><td>{@code ck:w:CLIENT}</td><td>the channel that wakes the candidates of a client. The message is
  * {@code CANDIDATE}, or {@code CANDIDATE GRANT} if the candidate already got the lock</td></tr>
  * <tr><td>{@code ck:{b}:w:CLIENT}</td><td>in a cluster, the same channel, but only for the candidates of one
@@ -55,18 +60,30 @@ final class RedisKeys {
 
     static final String CHANNEL_PREFIX = "ck:w:";
 
+    static final int BUCKETS = 256;
+
+    private final int bucketNumber;
     private final String bucketPrefix;
     private final String name;
 
-    private RedisKeys(String bucketPrefix, String name) {
-        this.bucketPrefix = bucketPrefix;
+    private RedisKeys(int bucketNumber, String name) {
+        this.bucketNumber = bucketNumber;
+        this.bucketPrefix = prefix(bucketNumber);
         this.name = name;
     }
 
     static RedisKeys of(String name) {
         CRC32 crc = new CRC32();
         crc.update(name.getBytes(StandardCharsets.UTF_8));
-        return new RedisKeys("ck:{" + (crc.getValue() & 0xff) + "}:", name);
+        return new RedisKeys((int) (crc.getValue() % BUCKETS), name);
+    }
+
+    private static String prefix(int bucketNumber) {
+        return "ck:{" + bucketNumber + "}:";
+    }
+
+    static String marker(int bucketNumber) {
+        return prefix(bucketNumber) + "{term}:h";
     }
 
     /**
@@ -74,12 +91,16 @@ final class RedisKeys {
      * names may use.
      */
     static String unused(int number) {
-        return "ck:{" + (256 + number) + "}:h";
+        return prefix(BUCKETS + number) + "h";
     }
 
     /** The prefix of all keys in the bucket. Lock names of the same bucket share a cluster slot. */
     String bucket() {
         return bucketPrefix;
+    }
+
+    int bucketNumber() {
+        return bucketNumber;
     }
 
     String bucketChannelPrefix() {
@@ -105,8 +126,14 @@ final class RedisKeys {
                 .toList();
     }
 
-    List<String> sharedAndHighWater() {
-        return Stream.concat(shared().stream(), Stream.of(highWater())).toList();
+    /** The keys of {@code share-request.lua}. */
+    List<String> sharedRequest() {
+        return Stream.concat(shared().stream(), Stream.of(highWater(), marker()))
+                .toList();
+    }
+
+    String marker() {
+        return marker(bucketNumber);
     }
 
     String highWater() {

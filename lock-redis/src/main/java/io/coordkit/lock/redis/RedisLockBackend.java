@@ -38,7 +38,7 @@ final class RedisLockBackend implements LockBackend {
             LockGuarantee.FENCED_AFTER_DATA_LOSS,
             "if the server's clock is not behind where it was before the restart",
             LockGuarantee.READ_WRITE,
-            "while the server keeps its data and its clock is not set forward. Otherwise only tokens protect writes");
+            "unless the server's clock is set forward, or a lock is not reclaimed after a restart or failover");
 
     private final RedisConnection redis;
     private final Runnable onClose;
@@ -47,25 +47,30 @@ final class RedisLockBackend implements LockBackend {
     private final RedisScript renew;
     private final RedisScript acknowledgedKeep;
     private final RedisScript keep = RedisScript.load(RedisLockBackend.class, "keep");
-    private final RedisScript abandon =
-            ArrivalOrder.FUNCTIONS.followedBy(RedisScript.load(RedisLockBackend.class, "next-grant", "abandon"));
+    private final RedisScript abandon = ArrivalOrder.FUNCTIONS.followedBy(
+            RedisScript.load(RedisLockBackend.class, "term", "next-grant", "abandon"));
     private final String client = ClientNames.next();
     private final AtomicLong candidates = new AtomicLong();
     private final RedisWakeups wakeups;
     private final RedisReleases releases;
     private final RedisHandOvers handOvers = new RedisHandOvers();
-    private final RedisRenewals renewals = new RedisRenewals(this);
+    private final RedisTerms terms;
+    private final RedisRenewals renewals;
+    private final RedisWatch watch;
     private final RedisReadWriteLocks readWrite;
     private final Executor scans = Threads.ofOpener().perTask("coordkit-redis-scan");
     private final LockGuarantees guarantees;
     private final int maxSkipped;
 
-    private RedisLockBackend(RedisConnection redis, Runnable onClose, ReplicaAcks acks) {
+    private RedisLockBackend(RedisConnection redis, Runnable onClose, ReplicaAcks acks, RedisTerms terms) {
         this.redis = redis;
         this.onClose = onClose;
         this.acks = acks;
-        this.request = ArrivalOrder.FUNCTIONS.followedBy(acks.load("next-grant", "request"));
-        this.renew = acks.load("renew");
+        this.terms = terms;
+        this.renewals = new RedisRenewals(acks, terms);
+        this.watch = new RedisWatch(redis, terms, renewals::reclaim);
+        this.request = ArrivalOrder.FUNCTIONS.followedBy(acks.load("term", "next-grant", "request"));
+        this.renew = acks.load("term", "reclaim", "renew");
         this.acknowledgedKeep = acks.load("keep");
         this.readWrite = new RedisReadWriteLocks(this, acks);
         this.wakeups = new RedisWakeups(redis, client);
@@ -80,26 +85,22 @@ final class RedisLockBackend implements LockBackend {
         this.guarantees = new LockGuarantees("redis", promised);
     }
 
-    static RedisLockBackend over(RedisConnection redis, Runnable onClose, boolean evictionAllowed) {
-        return over(redis, onClose, evictionAllowed, 0);
+    static RedisLockBackend over(RedisConnection redis, Runnable onClose, RedisPolicy policy) {
+        return over(redis, onClose, policy, () -> AcknowledgedCalls.REPLICA_TIMEOUT);
     }
 
-    static RedisLockBackend over(RedisConnection redis, Runnable onClose, boolean evictionAllowed, int replicaAcks) {
-        return over(redis, onClose, evictionAllowed, replicaAcks, () -> AcknowledgedCalls.REPLICA_TIMEOUT);
-    }
-
-    /** Checks the Redis servers, then returns a backend that uses this connection. */
+    /** Checks the Redis servers, waits for the end of a grace period, and returns a backend on this connection. */
     static RedisLockBackend over(
-            RedisConnection redis,
-            Runnable onClose,
-            boolean evictionAllowed,
-            int replicaAcks,
-            Supplier<Duration> replicaTimeout) {
-        RedisServerCheck.require(redis, evictionAllowed);
-        ReplicaAcks acks = new ReplicaAcks(redis, replicaAcks, replicaTimeout);
+            RedisConnection redis, Runnable onClose, RedisPolicy policy, Supplier<Duration> replicaTimeout) {
+        boolean mayWrite = RedisServerCheck.require(redis, policy.evictionAllowed());
+        ReplicaAcks acks = new ReplicaAcks(redis, policy.replicaAcks(), replicaTimeout);
         try {
             acks.checkServer();
-            return new RedisLockBackend(redis, onClose, acks);
+            RedisLockBackend backend = new RedisLockBackend(redis, onClose, acks, new RedisTerms(policy));
+            if (mayWrite && policy.watches()) {
+                backend.watch.start();
+            }
+            return backend;
         } catch (RuntimeException e) {
             acks.close();
             throw e;
@@ -134,6 +135,14 @@ final class RedisLockBackend implements LockBackend {
         return acks;
     }
 
+    RedisTerms terms() {
+        return terms;
+    }
+
+    RedisRenewals renewals() {
+        return renewals;
+    }
+
     RedisWakeups wakeups() {
         return wakeups;
     }
@@ -143,7 +152,7 @@ final class RedisLockBackend implements LockBackend {
     }
 
     CompletionStage<Result> request(RedisKeys keys, List<String> arguments) {
-        List<String> all = List.of(keys.lock(), keys.highWater(), keys.queue(), keys.arrivals());
+        List<String> all = List.of(keys.lock(), keys.highWater(), keys.queue(), keys.arrivals(), keys.marker());
         return handOvers.after(keys.lock(), () -> ARRIVALS.explainRefusal(redis, acks.run(request, all, arguments)));
     }
 
@@ -179,7 +188,10 @@ final class RedisLockBackend implements LockBackend {
     private CompletionStage<List<Object>> abandon(List<RedisReleases.Release> batch) {
         List<String> keys = new ArrayList<>();
         List<String> arguments = new ArrayList<>();
-        arguments.add(wakeups.channelPrefix(batch.get(0).keys()));
+        RedisKeys bucket = batch.get(0).keys();
+        RedisTerms.Term term = terms.of(bucket);
+        boolean mayGive = term.graceLeft().isZero();
+        arguments.add(wakeups.channelPrefix(bucket));
         arguments.add(Integer.toString(maxSkipped));
         for (RedisReleases.Release release : batch) {
             keys.add(release.keys().lock());
@@ -187,9 +199,11 @@ final class RedisLockBackend implements LockBackend {
             keys.add(release.keys().arrivals());
             arguments.add(release.candidate());
             arguments.add(release.maybeQueued() ? "1" : "0");
-            arguments.add(release.knewGrant() ? "1" : "0");
+            arguments.add(mayGive && release.knewGrant() ? "1" : "0");
         }
-        keys.add(batch.get(0).keys().highWater());
+        keys.add(bucket.highWater());
+        keys.add(bucket.marker());
+        arguments.add(term.id());
         return ARRIVALS.explainRefusal(redis, run(abandon, keys, arguments)).thenApply(wakeups::checkRights);
     }
 
@@ -211,11 +225,12 @@ final class RedisLockBackend implements LockBackend {
 
     @Override
     public List<CompletionStage<Renewal>> renew(List<Candidacy> due) {
-        return renewals.renew(due);
+        return renewals.renew(due.stream().map(RedisRequest.class::cast).toList());
     }
 
     @Override
     public void close() {
+        watch.close();
         wakeups.close();
         acks.close();
         onClose.run();

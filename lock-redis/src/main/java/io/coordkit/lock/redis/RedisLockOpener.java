@@ -19,17 +19,16 @@ final class RedisLockOpener {
 
     private RedisLockOpener() {}
 
-    static RedisLockBackend open(RedisAddress address, Settings settings, boolean evictionAllowed) {
-        return open(address, settings, evictionAllowed, 0);
+    static RedisLockBackend open(RedisAddress address, Settings settings) {
+        return open(address, settings, RedisPolicy.of(settings));
     }
 
-    static RedisLockBackend open(RedisAddress address, Settings settings, boolean evictionAllowed, int replicaAcks) {
+    static RedisLockBackend open(RedisAddress address, Settings settings, RedisPolicy policy) {
         KeyPrefix prefix = KeyPrefix.of(settings, "");
         RedisConnection redis =
                 connect(address.withLogin(settings, ""), ConnectionOptions.of(LIMITS, address, settings, ""));
         try {
-            return RedisLockBackend.over(
-                    PrefixedConnection.of(redis, prefix), redis::close, evictionAllowed, replicaAcks);
+            return RedisLockBackend.over(PrefixedConnection.of(redis, prefix), redis::close, policy);
         } catch (BackendUnreachableException e) {
             redis.close();
             throw new BackendUnreachableException(address + ": " + e.getMessage(), e.getCause());

@@ -2,7 +2,6 @@ package io.coordkit.lock.redis;
 
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.KeyPrefix;
-import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
@@ -30,27 +29,21 @@ class RedisLockProvider extends PartContext.Aware implements LockBackendProvider
 
     @Override
     public LockBackend open(URI uri, Settings settings) {
-        boolean readOnly = context().isReadOnly();
-        int replicaAcks = StoreSetting.REPLICA_ACKS.get(settings);
+        RedisPolicy policy = RedisPolicy.of(settings);
         return RedisLockOpener.open(
-                RedisAddress.of(uri),
-                settings,
-                StoreSetting.EVICTION_ALLOWED.get(settings) || readOnly,
-                readOnly ? 0 : replicaAcks);
+                RedisAddress.of(uri), settings, context().isReadOnly() ? policy.onlyReading() : policy);
     }
 
     @Override
     public Optional<LockBackend> using(Object client, Settings settings) {
-        boolean evictionAllowed = StoreSetting.EVICTION_ALLOWED.get(settings);
-        int replicaAcks = StoreSetting.REPLICA_ACKS.get(settings);
+        RedisPolicy policy = RedisPolicy.of(settings);
         KeyPrefix prefix = KeyPrefix.of(settings, "");
-        return RedisClients.using(client)
-                .map(redis -> over(PrefixedConnection.of(redis, prefix), evictionAllowed, replicaAcks));
+        return RedisClients.using(client).map(redis -> over(PrefixedConnection.of(redis, prefix), policy));
     }
 
-    private static LockBackend over(RedisConnection redis, boolean evictionAllowed, int replicaAcks) {
+    private static LockBackend over(RedisConnection redis, RedisPolicy policy) {
         try {
-            return RedisLockBackend.over(redis, redis::close, evictionAllowed, replicaAcks);
+            return RedisLockBackend.over(redis, redis::close, policy);
         } catch (RuntimeException e) {
             redis.close();
             throw e;

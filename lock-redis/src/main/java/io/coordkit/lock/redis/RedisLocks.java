@@ -1,7 +1,6 @@
 package io.coordkit.lock.redis;
 
 import io.coordkit.config.Settings;
-import io.coordkit.config.internal.StoreSetting;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.LockRuntime;
@@ -36,23 +35,23 @@ import org.redisson.api.RedissonClient;
  * restart. After a failover, the last number may be lost, because it may not have reached the new primary. Tokens then
  * rise if the clock of the new primary lags behind the old one's by less than the failover took.
  *
- * <p><b>Planned failovers.</b> The client follows the redirections of a cluster. If an old primary rejects a write with
- * {@code READONLY}, the client opens new connections and retries the call. With sentinels, it asks for the primary
- * twice per second, because the old primary accepts writes for about ten more seconds and then loses them. Connections
- * that have gone silent are replaced within ten seconds of the first unanswered call.
+ * <h2>Restarts and failovers</h2>
+ *
+ * <p>Redis may lose locks in a restart or failover. So a new primary grants none during a grace period of 5 s, in which
+ * the holders write theirs again, with the same token. The methods of this class wait for the end of that period. Each
+ * client asks each primary twice a second whether it has changed, and Redis keeps 256 small keys for this purpose.
+ * {@code docs/reference/lock-stores.md} lists the cases in which a lock can still have two holders.
+ *
+ * <p>The client follows the redirections of a cluster. If an old primary rejects a write with {@code READONLY}, the
+ * client opens new connections and retries the call. With sentinels, it asks for the primary twice per second, because
+ * the old primary accepts writes for about ten more seconds and then loses them. Connections that have gone silent are
+ * replaced after about three seconds.
  *
  * <h2>What is not promised</h2>
  *
- * <p>Two clients can hold the same lock after a failover. Redis replicates asynchronously, so a lock can be lost with
- * its primary and then be granted again. The first holder learns this at its next renewal, at most a third of the TTL
- * later. Until then, only fencing tokens protect writes. With the setting or argument {@code replica-acks}, a
- * lock counts only when that many replicas have it. The last sections describe the cost, and the
- * failovers that can still lose a lock.
- *
  * <p>By default, a primary that is cut off from all its replicas continues to grant locks. The Redis setting
- * {@code min-replicas-to-write} limits for how long, but it prevents no other case. Do not let a primary without
- * persistence restart before the sentinels or the cluster notice its failure. Otherwise its replicas copy the empty
- * data set, and all locks are lost.
+ * {@code min-replicas-to-write} limits for how long. With the setting or argument {@code replica-acks}, a lock counts
+ * only when that many replicas have it; see below.
  *
  * <p>Waiters in different processes do not get the lock in the order of their requests. So {@link LockOptions#fair} is
  * rejected.
@@ -112,7 +111,8 @@ import org.redisson.api.RedissonClient;
  * two with Lettuce in a cluster. In one measurement on two shared cores, one thread reached about half of the default
  * throughput, and 32 threads about two thirds.
  *
- * <p>A lock can still have two holders in these cases:
+ * <p>With a number of replicas, a failover to a replica of Redis 7 or later has no grace period. A lock can then have two
+ * holders in these cases:
  *
  * <ul>
  *   <li>A process without {@code replica-acks} acquires the lock.
@@ -121,8 +121,7 @@ import org.redisson.api.RedissonClient;
  *   <li>Split brain: the old primary still runs with enough replicas, in a network partition or briefly during
  *       {@code SENTINEL FAILOVER}. Setting {@code replica-acks} to the total number of replicas prevents this, and also
  *       the promotion of a replica that lacks the lock. But one failed replica then stops all locking.
- *   <li>A server restarts without its latest writes, and is or becomes the primary. {@code WAIT} does not wait for an
- *       fsync.
+ *   <li>A replica restarts without its latest writes, and becomes the primary. {@code WAIT} does not wait for an fsync.
  *   <li>A cluster migrates the lock's hash slot, and the new primary fails before it has replicated the migrated keys.
  *   <li>A server's clock jumps forward, or the new primary's clock is ahead of the old one's.
  * </ul>
@@ -131,9 +130,11 @@ import org.redisson.api.RedissonClient;
  *
  * <ul>
  *   <li>With Sentinel or Redis Cluster, set Redisson's {@code subscriptionMode} to {@code MASTER}.
- *   <li>Set {@code pingConnectionInterval} to at most a sixth of {@code coordkit.locks.ttl}, so by default to 5 s.
- *       Redisson then replaces a dead connection before your locks expire. Also keep {@code scanInterval} short,
- *       because it delays Redisson's discovery of the new primary after a failover.
+ *   <li>In a cluster, set {@code scanInterval} to 1 s. With its default of 5 s, Redisson may find a new primary only
+ *       after the grace period.
+ *   <li>If Redis does not answer Coordkit for a second, Coordkit sends {@code PING} over the idle connections of the
+ *       pool, and reconnects those that stay silent. It cannot do that through a wrapper around the client, nor for
+ *       subscriptions. So set {@code pingConnectionInterval} to at most 5 s.
  *   <li>For faster locking, give Redisson a pool of at least 10 connections, and {@code retryAttempts} of at least 1.
  *       Only then does Coordkit borrow one connection per primary, and pipeline its lock commands over it. However, a
  *       failing call can then take longer, by up to Redisson's {@code timeout}. For Redlock, use short timeouts and few
@@ -217,9 +218,8 @@ public final class RedisLocks {
 
     private static LockClient create(
             RedisConnection redis, RedisLockOptions options, int replicaAcks, CoordObserver observer) {
-        StoreSetting.REPLICA_ACKS.check(replicaAcks);
         return Locks.on(
-                RedisLockBackend.over(redis, () -> {}, options.evictionAllowed(), replicaAcks),
+                RedisLockBackend.over(redis, () -> {}, RedisPolicy.of(options, replicaAcks)),
                 options.locks(),
                 LockRuntime.standard(observer));
     }
@@ -251,9 +251,8 @@ public final class RedisLocks {
      * @param replicaAcks how many replicas must acknowledge each grant, lease and renewal: 0 or greater, or {@link #CONNECTED_REPLICAS}
      */
     public static LockClient connect(String uri, RedisLockOptions options, int replicaAcks, CoordObserver observer) {
-        StoreSetting.REPLICA_ACKS.check(replicaAcks);
         return Locks.on(
-                RedisLockOpener.open(RedisAddress.parse(uri), Settings.NONE, options.evictionAllowed(), replicaAcks),
+                RedisLockOpener.open(RedisAddress.parse(uri), Settings.NONE, RedisPolicy.of(options, replicaAcks)),
                 options.locks(),
                 LockRuntime.standard(observer));
     }

@@ -27,8 +27,12 @@ final class RedisMutexRequest extends RedisRequest {
     private volatile boolean maybeQueued;
     /** Whether the user may not use a key of this lock. Redis would then refuse the release too. */
     private volatile boolean forbidden;
-    /** The number of the latest call of {@link #keepFor}. */
-    private final AtomicLong leaseCalls = new AtomicLong();
+    /** The number of the latest call that has set the lease. Guarded by {@code this}. */
+    private long leaseCalls;
+    /** The end of the lease that was set last, by {@link System#nanoTime}. Guarded by {@code this}. */
+    private OptionalLong leaseEnd = OptionalLong.empty();
+    /** The term of the first call. A message with a grant counts only until another primary may have answered. */
+    private volatile String firstTerm = "";
 
     /** The earliest end of the lease, by {@link System#nanoTime}, even if a failover loses calls of {@link #keepFor}. */
     private volatile OptionalLong safeUntil = OptionalLong.empty();
@@ -80,10 +84,11 @@ final class RedisMutexRequest extends RedisRequest {
         // The remaining time must be long enough for a renewal, even if Redis is unavailable for a moment.
         if (grant > holdersGrant
                 && left.compareTo(ttl().dividedBy(2)) > 0
-                && !backend.acks().areRequired()) {
+                && !backend.acks().areRequired()
+                && firstTerm.equals(backend.terms().of(keys()).id())) {
             backend.wakeups().remove(this);
             maybeQueued = false; // the release that gave the lock has removed this request from the queue
-            return CompletableFuture.completedStage(granted(grant, left));
+            return CompletableFuture.completedStage(granted(grant, left, firstTerm));
         }
         return ask(true);
     }
@@ -96,13 +101,17 @@ final class RedisMutexRequest extends RedisRequest {
     private CompletionStage<Answer> ask(boolean waits) {
         String wasQueued = maybeQueued ? "1" : "0";
         maybeQueued |= waits;
-        safeUntil = OptionalLong.empty();
+        forgetLease();
         long sentAt = System.nanoTime();
         String stay = Long.toString(waits ? ttl().toMillis() : 0);
         return runRequest(
-                () -> backend.request(keys(), List.of(id(), Long.toString(ttl().toMillis()), wasQueued, stay))
-                        .exceptionallyCompose(this::failed),
-                reply -> {
+                term -> {
+                    firstTerm = firstTerm.isEmpty() ? term : firstTerm;
+                    return backend.request(
+                                    keys(), List.of(id(), Long.toString(ttl().toMillis()), wasQueued, stay, term))
+                            .exceptionallyCompose(this::failed);
+                },
+                (reply, term) -> {
                     behindOthers = reply.size() > 2 && number(reply, 4) == 1;
                     if (behindOthers) {
                         contended = true;
@@ -113,8 +122,13 @@ final class RedisMutexRequest extends RedisRequest {
                         queuedUntil =
                                 sentAt + Duration.ofMillis(number(reply, 3)).toNanos() / 100 * 99;
                     }
-                    return answer(reply);
+                    return answer(reply, term);
                 });
+    }
+
+    private synchronized void forgetLease() {
+        safeUntil = OptionalLong.empty();
+        leaseEnd = OptionalLong.empty();
     }
 
     /** Ends the wait at once if the user lacks the right to a key, because every retry would fail too. */
@@ -148,24 +162,59 @@ final class RedisMutexRequest extends RedisRequest {
         if (!prolongs) {
             safeUntil = OptionalLong.of(end);
         }
-        return backend.keep(keys(), holder(), leaseCalls.incrementAndGet(), time, prolongs)
+        long number;
+        synchronized (this) {
+            leaseEnd = OptionalLong.of(end);
+            number = ++leaseCalls;
+        }
+        return backend.keep(keys(), holder(), number, time, prolongs)
+                .thenCompose(answer -> unlessReclaimed(answer, time))
                 .thenApply(renewal -> {
                     safeUntil = OptionalLong.of(end);
                     return renewal;
                 });
     }
 
+    /** A call may be the first to reach a new primary. So a lock counts as lost only if it cannot be reclaimed. */
+    private CompletionStage<Renewal> unlessReclaimed(Renewal answer, Duration time) {
+        if (answer instanceof Renewal.Extended) {
+            return CompletableFuture.completedStage(answer);
+        }
+        return backend.renewals()
+                .renew(List.of(this))
+                .get(0)
+                .thenApply(reclaim -> reclaim instanceof Renewal.Extended ? new Renewal.Extended(time) : reclaim);
+    }
+
+    /**
+     * Sets the lease again, because the new primary may lack it or its latest change. The reclaim itself carries only the
+     * TTL, so that a late copy cannot block the lock for a whole lease.
+     */
+    @Override
+    CompletionStage<Renewal> renewedIn(String current, Renewal renewal) {
+        long number;
+        Duration rest;
+        synchronized (this) {
+            if (leaseEnd.isEmpty()) {
+                return super.renewedIn(current, renewal);
+            }
+            number = ++leaseCalls;
+            rest = Duration.ofNanos(leaseEnd.getAsLong() - System.nanoTime()).plusMillis(1);
+        }
+        return backend.keep(keys(), holder(), number, rest, true).thenCompose(kept -> super.renewedIn(current, kept));
+    }
+
     /** Calls of {@link #keepFor} are numbered from 1, so a call with the number 0 only reads. */
     @Override
     public CompletionStage<Optional<String>> poll() {
         return backend.keep(keys(), holder(), 0, ttl(), false)
+                .thenCompose(answer -> unlessReclaimed(answer, ttl()))
                 .thenApply(
                         answer -> answer instanceof Renewal.Gone gone ? Optional.of(gone.reason()) : Optional.empty());
     }
 
     @Override
-    public CompletionStage<Void> abandon() {
-        backend.wakeups().remove(this);
+    CompletionStage<Void> release() {
         if (forbidden) { // its release would also fail the others that are sent in the same call
             return CompletableFuture.completedStage(null);
         }

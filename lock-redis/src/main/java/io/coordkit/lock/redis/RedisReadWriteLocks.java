@@ -22,8 +22,8 @@ final class RedisReadWriteLocks implements ReadWriteBackend {
 
     RedisReadWriteLocks(RedisLockBackend backend, ReplicaAcks acks) {
         this.backend = backend;
-        this.request = acks.load("next-grant", "share-remove", "share-request");
-        this.renew = acks.load("share-renew");
+        this.request = acks.load("term", "next-grant", "share-remove", "share-request");
+        this.renew = acks.load("term", "reclaim", "share-remove", "share-renew");
     }
 
     @Override
@@ -60,24 +60,31 @@ final class RedisReadWriteLocks implements ReadWriteBackend {
 
         @Override
         public CompletionStage<Answer> request() {
-            return runRequest(() -> send(true), this::answer);
+            return runRequest(term -> send(true, term), this::answer);
         }
 
         @Override
         public CompletionStage<Answer> requestOnce() {
-            return runRequest(() -> send(false), this::answer);
+            return runRequest(term -> send(false, term), this::answer);
         }
 
-        private CompletionStage<Result> send(boolean waits) {
-            List<String> arguments = List.of(
-                    id(), Long.toString(ttl().toMillis()), access == Access.WRITE ? "w" : "r", waits ? "1" : "0");
-            return backend.acks().run(request, keys().sharedAndHighWater(), arguments);
+        private CompletionStage<Result> send(boolean waits, String term) {
+            List<String> arguments = List.of(id(), Long.toString(ttl().toMillis()), side(), waits ? "1" : "0", term);
+            return backend.acks().run(request, keys().sharedRequest(), arguments);
+        }
+
+        private String side() {
+            return access == Access.WRITE ? "w" : "r";
         }
 
         @Override
-        public CompletionStage<Void> abandon() {
-            backend.wakeups().remove(this);
-            return release(keys(), id()).thenAccept(left -> {});
+        String holder() {
+            return super.holder() + " " + side();
+        }
+
+        @Override
+        CompletionStage<Void> release() {
+            return RedisReadWriteLocks.this.release(keys(), id()).thenAccept(left -> {});
         }
     }
 }

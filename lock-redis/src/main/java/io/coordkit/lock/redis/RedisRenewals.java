@@ -1,7 +1,6 @@
 package io.coordkit.lock.redis;
 
 import io.coordkit.BackendUnreachableException;
-import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.Renewal;
 import io.coordkit.redis.internal.AcknowledgedCalls.Result;
 import io.coordkit.redis.internal.RedisScript;
@@ -10,71 +9,104 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 
 /**
  * Renews held locks in batches. One call to Redis renews up to 500 locks of the same kind and bucket. A bucket is a
- * group of lock names that share a cluster slot. Immutable.
+ * group of lock names that share a cluster slot. After a restart or failover, a renewal also reclaims its lock; see
+ * {@link RedisTerms}. Thread-safe.
  */
 final class RedisRenewals {
     private static final int MAX_PER_CALL = 500;
 
-    private final RedisLockBackend backend;
+    private final ReplicaAcks acks;
+    private final RedisTerms terms;
+    private final Set<RedisRequest> held = ConcurrentHashMap.newKeySet();
 
-    RedisRenewals(RedisLockBackend backend) {
-        this.backend = backend;
+    RedisRenewals(ReplicaAcks acks, RedisTerms terms) {
+        this.acks = acks;
+        this.terms = terms;
     }
 
-    /** Locks with the same bucket and the same script, which one call can renew. */
-    private record Group(String bucket, RedisScript renewal) {}
+    /** Locks that one call can renew. */
+    private record Group(int bucket, RedisScript renewal, Duration ttl, String term) {}
 
-    List<CompletionStage<Renewal>> renew(List<Candidacy> due) {
-        Map<Candidacy, CompletableFuture<Renewal>> promises = new HashMap<>();
-        due.forEach(each -> promises.put(each, new CompletableFuture<>()));
+    /** Notes that a request has its lock. */
+    void add(RedisRequest request) {
+        held.add(request);
+    }
+
+    void remove(RedisRequest request) {
+        held.remove(request);
+    }
+
+    /**
+     * Renews the locks of earlier terms now, and tells their holders of a loss. The result completes when all calls have
+     * succeeded or failed. A lock whose call fails keeps its term, and so is renewed again the next time.
+     */
+    CompletableFuture<Void> reclaim() {
+        List<RedisRequest> due = held.stream()
+                .filter(request ->
+                        !request.term().equals(terms.of(request.keys()).id()))
+                .toList();
+        List<CompletionStage<Renewal>> renewals = renew(due);
+        return CompletableFuture.allOf(IntStream.range(0, due.size())
+                .mapToObj(i -> renewals.get(i).handle((renewal, failure) -> {
+                    if (renewal instanceof Renewal.Gone gone && held.remove(due.get(i))) {
+                        due.get(i).lost(gone.reason());
+                    }
+                    return renewal;
+                }))
+                .map(CompletionStage::toCompletableFuture)
+                .toArray(CompletableFuture<?>[]::new));
+    }
+
+    /** Returns one stage for each request, in the given order. */
+    List<CompletionStage<Renewal>> renew(List<RedisRequest> due) {
+        Map<RedisRequest, CompletionStage<Renewal>> renewals = new HashMap<>();
         due.stream()
-                .map(RedisRequest.class::cast)
-                .collect(Collectors.groupingBy(
-                        request -> new Group(request.keys().bucket(), request.renewal())))
+                .collect(Collectors.groupingBy(request ->
+                        new Group(request.keys().bucketNumber(), request.renewal(), request.ttl(), request.term())))
                 .forEach((group, requests) -> {
                     for (int from = 0; from < requests.size(); from += MAX_PER_CALL) {
                         int to = Math.min(requests.size(), from + MAX_PER_CALL);
-                        renewBatch(group, requests.subList(from, to), promises);
+                        renewBatch(group, requests.subList(from, to), renewals);
                     }
                 });
-        List<CompletionStage<Renewal>> inOrder = new ArrayList<>(due.size());
-        due.forEach(each -> inOrder.add(promises.get(each)));
-        return inOrder;
+        return due.stream().map(renewals::get).toList();
     }
 
     private void renewBatch(
-            Group group, List<RedisRequest> batch, Map<Candidacy, CompletableFuture<Renewal>> promises) {
-        Duration ttl = batch.get(0).ttl();
+            Group group, List<RedisRequest> batch, Map<RedisRequest, CompletionStage<Renewal>> renewals) {
         List<String> keys = new ArrayList<>();
         List<String> arguments = new ArrayList<>();
-        arguments.add(Long.toString(ttl.toMillis()));
+        arguments.add(Long.toString(group.ttl().toMillis()));
         batch.forEach(request -> {
             keys.addAll(request.renewalKeys());
             arguments.add(request.holder());
         });
-        var unused = backend.acks().run(group.renewal(), keys, arguments).whenComplete((result, failure) -> {
-            for (int i = 0; i < batch.size(); i++) {
-                CompletableFuture<Renewal> promise = promises.get(batch.get(i));
-                if (promise == null) {
-                    continue;
+        keys.addAll(List.of(batch.get(0).keys().highWater(), RedisKeys.marker(group.bucket())));
+        arguments.addAll(List.of(Long.toString(terms.gracePeriod().toMillis()), group.term()));
+        CompletionStage<Result> call = acks.run(group.renewal(), keys, arguments);
+        for (int i = 0; i < batch.size(); i++) {
+            RedisRequest request = batch.get(i);
+            int index = i;
+            renewals.put(request, call.thenCompose(result -> {
+                String term = terms.learn(group.bucket(), result.reply());
+                if (!term.equals(group.term())) {
+                    request.releaseAgainIfEnded();
                 }
-                if (failure != null) {
-                    promise.completeExceptionally(failure);
-                    continue;
-                }
-                try {
-                    promise.complete(renewal(result, i, ttl));
-                } catch (BackendUnreachableException e) {
-                    promise.completeExceptionally(e);
-                }
-            }
-        });
+                Renewal renewal = renewal(result, index, group.ttl());
+                return renewal instanceof Renewal.Extended
+                        ? request.renewedIn(term, renewal)
+                        : CompletableFuture.completedStage(renewal);
+            }));
+        }
     }
 
     /**
@@ -98,7 +130,9 @@ final class RedisRenewals {
         return switch (((Number) answer).intValue()) {
             case 1 -> new Renewal.Extended(ttl);
             case 2 -> new Renewal.Gone("Redis has another holder for it");
-            default -> new Renewal.Gone("its key is gone from Redis: expired, deleted, evicted or lost in a restart");
+            default ->
+                new Renewal.Gone(
+                        "its key is gone from Redis: expired, deleted, evicted, or lost in a restart or failover");
         };
     }
 }

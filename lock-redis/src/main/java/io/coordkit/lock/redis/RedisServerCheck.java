@@ -69,9 +69,10 @@ final class RedisServerCheck {
      * Checks each primary. Rejects a server that is older than 6.2. Also rejects a server that may evict locks, unless
      * {@code evictionAllowed} is set.
      *
+     * @return whether this user may write
      * @throws BackendUnreachableException if a primary does not answer, or rejects a command that every lock needs
      */
-    static void require(RedisConnection redis, boolean evictionAllowed) {
+    static boolean require(RedisConnection redis, boolean evictionAllowed) {
         Set<ScriptCommand> refused;
         Collection<RedisInfo> infos;
         try {
@@ -85,6 +86,7 @@ final class RedisServerCheck {
         COMMANDS.judge(refused).ifPresent(reason -> {
             throw new BackendUnreachableException(reason, null);
         });
+        return !refused.contains(SET);
     }
 
     private static Set<ScriptCommand> refusedCommands(RedisConnection redis) {

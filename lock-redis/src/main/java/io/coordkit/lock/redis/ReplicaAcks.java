@@ -90,7 +90,7 @@ final class ReplicaAcks {
         }
         Optional<String> unacknowledged;
         try {
-            unacknowledged = calls.run(load("renew"), List.of(RedisKeys.unused(0)), List.of("1", ""))
+            unacknowledged = calls.run(load("keep"), List.of(RedisKeys.unused(0)), List.of("", "0", "1"))
                     .toCompletableFuture()
                     .join()
                     .unacknowledged();

@@ -2,7 +2,7 @@
 -- the lock is then free, gives it to the next waiter or wakes that waiter. All locks must be in the same bucket.
 -- KEYS  for each candidate: its lock, the lock's queue and its arrivals; then the highest grant of the bucket
 -- ARGV  1 prefix of the clients' channels, 2 how many waiters may be skipped because they are dead, then for each
---       candidate: its id, '1' if it may be in the queue, and '1' if it knew that it had the lock
+--       candidate: its id, '1' if it may be in the queue, and '1' if it may give the lock to a waiter
 -- Returns for each candidate 1 if it held the lock, else 0. An error text follows if this user may not publish
 local refusal
 
@@ -20,13 +20,15 @@ local function pass_on(lock, queue, arrivals, gives)
       return false
     end
     local time = redis.call('TIME')
-    local now, expiry = time[1] * 1000 + math.floor(time[2] / 1000), tonumber(score)
+    local now, expiry = millis(time), tonumber(score)
     local value, listeners = false, 0
     if expiry >= now then
       local channel = ARGV[1] .. string.match(waiter, '^[^:]+')
       -- A grant is published only if the waiter listens on this server. After a failover, it may still listen on another
       -- one. PUBLISH would not count it, but it would receive the grant of a lock that it was never given.
       gives = gives and (redis.pcall('PUBSUB', 'NUMSUB', channel)[2] or 0) > 0
+      -- A new primary may lack a later holder of this lock, which has yet to reclaim it.
+      gives = gives and current_term(now) == known
       value = gives and turn == 1 and waiter .. ' ' .. next_grant(time, KEYS[#KEYS])
       listeners = redis.pcall('PUBLISH', channel, value or waiter) -- sent when the script has ended
       turn = turn + 1

@@ -5,10 +5,15 @@
 --       writers by arrival, 4 the waiting candidates by arrival, 5 the last grant and the writer that received it, 6
 --       the highest grant of the bucket
 -- ARGV  1 candidate, 2 TTL in ms, 3 'w' for a writer, 'r' for a reader, 4 '1' if the candidate waits
--- Returns {1, grant} if the candidate has the lock, else {0, ms until the first candidate ahead counts as dead}
+-- Returns {1, grant} if the candidate has the lock, else {0, ms until the first candidate ahead counts as dead}. If the
+--         caller does not know the term, nothing happens, and the reply is {-1, term, its age}
 local candidate, ttl, writes = ARGV[1], tonumber(ARGV[2]), ARGV[3] == 'w'
 local time = redis.call('TIME')
-local now = time[1] * 1000 + math.floor(time[2] / 1000)
+local now = millis(time)
+local term = current_term(now)
+if term ~= known then
+  return {-1, term, age(term, now)}
+end
 
 for _, dead in ipairs(redis.call('ZRANGEBYSCORE', KEYS[2], '-inf', string.format('(%.0f', now))) do
   remove(dead)

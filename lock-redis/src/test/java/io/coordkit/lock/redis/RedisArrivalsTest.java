@@ -34,7 +34,7 @@ class RedisArrivalsTest {
     /** One request holds the lock, and the client's channel is subscribed. */
     @BeforeEach
     void open() throws Exception {
-        backend = Patiently.open(() -> RedisLockOpener.open(RedisAddress.parse(server.uri()), Settings.NONE, false));
+        backend = Patiently.open(() -> RedisLockOpener.open(RedisAddress.parse(server.uri()), Settings.NONE));
         holder = backend.stand(name, TTL, () -> {});
         assertThat(get(holder.request())).isInstanceOf(Answer.Granted.class);
         CompletableFuture<Boolean> subscribed = new CompletableFuture<>();

@@ -36,6 +36,11 @@ class RedisClusterContractTest extends LockBackendContract {
     }
 
     @Override
+    protected boolean reclaimsLocks() {
+        return true;
+    }
+
+    @Override
     protected void loseFromStore(String name) {
         RedisLockContractTest.lose(
                 Servers.shared().redisCluster().masterOf(RedisKeys.of(name).lock()), name);

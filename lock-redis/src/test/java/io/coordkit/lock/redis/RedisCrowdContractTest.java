@@ -47,7 +47,10 @@ class RedisCrowdContractTest extends LockCrowdContract {
 
     @Override
     protected LockBackend openBackend() {
-        return RedisLockBackend.over(RedissonConnection.using(SHARED.get(opened++ % CONNECTIONS)), () -> {}, false);
+        return RedisLockBackend.over(
+                RedissonConnection.using(SHARED.get(opened++ % CONNECTIONS)),
+                () -> {},
+                RedisLockContractTest.withoutWatch(0));
     }
 
     @Override

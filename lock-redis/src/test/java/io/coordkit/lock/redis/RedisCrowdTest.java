@@ -25,7 +25,9 @@ import org.junit.jupiter.api.Test;
 /** Thousands of locks at once: the connections, threads and calls that they need, and the keys that they leave. */
 class RedisCrowdTest {
     private static final Duration MAX_WAIT = ofMinutes(2);
-    private static final int BUCKETS = 256;
+    /** The highest grant and the marker of each bucket. */
+    private static final int PERMANENT_KEYS = 2 * RedisKeys.BUCKETS;
+
     private static final int AT_ONCE = 200;
     private static final int FEW = 500;
     private static final int MANY = Integer.getInteger("coordkit.redis.holds", 5_000);
@@ -49,7 +51,7 @@ class RedisCrowdTest {
             hold(client, 0, FEW);
             int threads = threads();
             hold(client, FEW, MANY);
-            assertThat(server.command("DBSIZE")).isEqualTo(Integer.toString(MANY + BUCKETS));
+            assertThat(server.command("DBSIZE")).isEqualTo(Integer.toString(MANY + PERMANENT_KEYS));
             assertThat(threads())
                     .as("threads; %d with %d holds, and pools may not have been full yet", threads, FEW)
                     .isLessThan(threads + AT_ONCE);
@@ -70,7 +72,7 @@ class RedisCrowdTest {
     @Test
     void deadHoldersAndWaiters_leaveOnlyHighWaterMarks() throws Exception {
         Duration ttl = ofSeconds(2);
-        RedisLockBackend crashing = RedisLockOpener.open(RedisAddress.parse(server.uri()), Settings.NONE, false);
+        RedisLockBackend crashing = RedisLockOpener.open(RedisAddress.parse(server.uri()), Settings.NONE);
         for (int i = 0; i < 3_000; i += AT_ONCE) {
             List<CompletableFuture<?>> asked = new ArrayList<>();
             for (int j = i; j < i + AT_ONCE; j++) {
@@ -88,7 +90,7 @@ class RedisCrowdTest {
 
     private static void awaitOnlyHighWaterMarks() {
         long deadline = System.nanoTime() + MAX_WAIT.toNanos();
-        while (Integer.parseInt(server.command("DBSIZE")) > BUCKETS) {
+        while (Integer.parseInt(server.command("DBSIZE")) > PERMANENT_KEYS) {
             TooLate.check(deadline, "when keys are left");
             LockSupport.parkNanos(50_000_000);
         }

@@ -5,6 +5,7 @@ import io.coordkit.testkit.lock.fault.LockFault;
 import io.coordkit.testkit.lock.fault.LockFaultSuite;
 import io.coordkit.testkit.lock.fault.LockFaults;
 import io.coordkit.testkit.server.RedisServer;
+import java.time.Duration;
 import java.util.List;
 
 /** One Redis that keeps its data on disk. */
@@ -18,6 +19,13 @@ class RedisFaultTest extends LockFaultSuite {
     @Override
     protected List<LockFault> faults() {
         return LockFaults.OF_ONE_SERVER;
+    }
+
+    @Override
+    protected Duration bound(LockFault fault) {
+        boolean restarts = List.of(LockFaults.SERVERS_STOPPED, LockFaults.SERVERS_KILLED, LockFaults.SERVERS_EMPTIED)
+                .contains(fault);
+        return super.bound(fault).plus(restarts ? RedisPolicy.DEFAULTS.gracePeriod() : Duration.ZERO);
     }
 
     @Override

@@ -39,7 +39,7 @@ class RedisHandOverTest {
     /** One request holds the lock, and another waits with a subscribed channel. */
     @BeforeEach
     void open() throws Exception {
-        backend = RedisLockOpener.open(RedisAddress.parse(server.uri()), Settings.NONE, false);
+        backend = RedisLockOpener.open(RedisAddress.parse(server.uri()), Settings.NONE);
         holder = backend.stand(name, TTL, () -> {});
         assertThat(get(holder.request())).isInstanceOf(Answer.Granted.class);
         waiting = (RedisMutexRequest) backend.stand(name, TTL, wakeUps::release);
@@ -67,7 +67,7 @@ class RedisHandOverTest {
     @Test
     void waiter_knowsWhetherAnotherClientHasTheLock() throws Exception {
         assertThat(waiting.isBehindOthers()).isFalse();
-        try (RedisLockBackend other = RedisLockOpener.open(RedisAddress.parse(server.uri()), Settings.NONE, false)) {
+        try (RedisLockBackend other = RedisLockOpener.open(RedisAddress.parse(server.uri()), Settings.NONE)) {
             Candidacy waitsForOther = other.stand(name, TTL, () -> {});
             assertThat(get(waitsForOther.request())).isInstanceOf(Answer.Pending.class);
             assertThat(waitsForOther.isBehindOthers()).isTrue();

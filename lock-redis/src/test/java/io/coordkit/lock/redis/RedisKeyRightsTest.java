@@ -46,7 +46,7 @@ class RedisKeyRightsTest {
                     .withCauseInstanceOf(ConfigurationException.class)
                     .withMessageContainingAll("~shop:ck:*", ARRIVALS)
                     .withMessageNotContaining("secret");
-            assertThat(server.command("DBSIZE")).isEqualTo("0");
+            assertThat(server.command("DBSIZE")).as("only the markers").isEqualTo("" + RedisKeys.BUCKETS);
 
             server.command("ACL", "SETUSER", "app", ARRIVALS);
             client.mutex("a").acquire(SOON).closeAndWait(SOON);
@@ -57,7 +57,7 @@ class RedisKeyRightsTest {
     @Test
     void refusedRequest_sendsNoRelease() {
         RedisAddress address = RedisAddress.parse("redis://app:secret@" + server.address());
-        try (RedisLockBackend backend = Patiently.open(() -> RedisLockOpener.open(address, SETTINGS, false))) {
+        try (RedisLockBackend backend = Patiently.open(() -> RedisLockOpener.open(address, SETTINGS))) {
             Candidacy request = backend.stand("a", ofMinutes(10), () -> {});
 
             assertThat(request.request()).failsWithin(SOON).withThrowableThat().withMessageContaining(ARRIVALS);

@@ -38,7 +38,7 @@ class RedisLaggingReplicaFaultTest {
     private static final List<String> NAMES = IntStream.iterate(0, i -> i + 1)
             .mapToObj(i -> "lock:" + i)
             .filter(name -> RedisKeys.of(name).bucket().equals(RedisKeys.of("").bucket()))
-            .limit(3)
+            .limit(4)
             .toList();
 
     String library() {
@@ -46,14 +46,14 @@ class RedisLaggingReplicaFaultTest {
     }
 
     @Test
-    void sentinelFailover_givesTwoHolders_onlyByDefault() throws Exception {
+    void sentinelFailover_givesNoLockTwoHolders() throws Exception {
         try (RedisSentinels redis = RedisSentinels.start()) {
             countHolders("sentinels", redis.uri(), redis.primary(), redis.replicas(), () -> {});
         }
     }
 
     @Test
-    void clusterFailover_givesTwoHolders_onlyByDefault() throws Exception {
+    void clusterFailover_givesNoLockTwoHolders() throws Exception {
         try (RedisCluster redis = RedisCluster.start("--cluster-node-timeout", "5000")) {
             RedisServer primary = redis.masterOf(RedisKeys.of(NAMES.get(0)).lock());
             RedisServer replica = redis.servers().get(redis.servers().indexOf(primary) + 3);
@@ -84,14 +84,16 @@ class RedisLaggingReplicaFaultTest {
             replicas.forEach(RedisServer::resume);
             recovery.run();
 
-            long byDefault =
-                    holders(earlyByDefault, secondByDefault.mutex(NAMES.get(1)).acquire(MAX_WAIT));
-            long withAcks = holders(early, second.mutex(NAMES.get(2)).acquire(MAX_WAIT));
+            secondByDefault.mutex(NAMES.get(3)).acquire(MAX_WAIT).close(); // the grace period is over
+            long byDefault = holders(
+                    earlyByDefault, Patiently.tryAcquire(secondByDefault.mutex(NAMES.get(1)), Duration.ofSeconds(1)));
+            long withAcks =
+                    holders(early, Optional.of(second.mutex(NAMES.get(2)).acquire(MAX_WAIT)));
             String row = "| %s | %s | %d | %d |%n".formatted(topology, library(), byDefault, withAcks);
             System.out.print("FAULT " + row);
             Files.writeString(Path.of("target", "replica-faults-" + topology + ".md"), row);
 
-            assertThat(byDefault).as("holders by default").isEqualTo(2);
+            assertThat(byDefault).as("holders by default").isEqualTo(1);
             assertThat(withAcks).as("holders with replica-acks").isEqualTo(1);
             assertThat(Patiently.tryAcquire(second.mutex(acknowledged.name()), Duration.ofSeconds(1)))
                     .as("an acknowledged lock survives the failover")
@@ -111,9 +113,7 @@ class RedisLaggingReplicaFaultTest {
         }
     }
 
-    private static long holders(Optional<Hold> early, Hold late) {
-        return Stream.concat(early.stream(), Stream.of(late))
-                .filter(Hold::isHeld)
-                .count();
+    private static long holders(Optional<Hold> early, Optional<Hold> late) {
+        return Stream.concat(early.stream(), late.stream()).filter(Hold::isHeld).count();
     }
 }

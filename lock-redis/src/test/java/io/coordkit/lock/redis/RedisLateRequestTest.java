@@ -51,7 +51,8 @@ class RedisLateRequestTest {
                 .setConnectionMinimumIdleSize(1)
                 .setTimeout(30_000);
         redisson = Redisson.create(config);
-        backend = RedisLockBackend.over(CALLS.record(RedissonConnection.using(redisson)), () -> {}, false);
+        backend = RedisLockBackend.over(
+                CALLS.record(RedissonConnection.using(redisson)), () -> {}, RedisLockContractTest.withoutWatch(0));
     }
 
     @AfterAll

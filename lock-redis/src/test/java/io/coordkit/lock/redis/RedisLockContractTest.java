@@ -28,8 +28,13 @@ class RedisLockContractTest extends LockBackendContract {
         return open(Servers.shared().redis().uri());
     }
 
+    /** For tests that count or record calls. An idle client then makes none. */
+    static RedisPolicy withoutWatch(int replicaAcks) {
+        return new RedisPolicy(false, replicaAcks, RedisPolicy.DEFAULTS.gracePeriod(), false);
+    }
+
     static LockBackend open(String uri) {
-        return RedisLockOpener.open(RedisAddress.parse(uri), Settings.NONE, false);
+        return RedisLockOpener.open(RedisAddress.parse(uri), Settings.NONE);
     }
 
     @Override
@@ -39,6 +44,11 @@ class RedisLockContractTest extends LockBackendContract {
 
     @Override
     protected boolean queuesInOrder() {
+        return true;
+    }
+
+    @Override
+    protected boolean reclaimsLocks() {
         return true;
     }
 

@@ -13,6 +13,8 @@ class RedisReplicaAcksContractTest extends RedisClusterContractTest {
     @Override
     protected LockBackend openBackend() {
         return RedisLockOpener.open(
-                RedisAddress.parse(Servers.shared().redisCluster().uri()), Settings.NONE, false, 1);
+                RedisAddress.parse(Servers.shared().redisCluster().uri()),
+                Settings.NONE,
+                RedisPolicy.of(RedisLockOptions.DEFAULTS, 1));
     }
 }

@@ -27,8 +27,10 @@ class RedisReplicaAcksRoutingTest {
     @Test
     void redirectedRenewal_waitsForTheReplicaOfTheNewPrimary() {
         try (RedisCluster cluster = RedisCluster.start("--cluster-node-timeout", "600000");
-                RedisLockBackend backend = Patiently.open(
-                        () -> RedisLockOpener.open(RedisAddress.parse(cluster.uri()), Settings.NONE, false, 1))) {
+                RedisLockBackend backend = Patiently.open(() -> RedisLockOpener.open(
+                        RedisAddress.parse(cluster.uri()),
+                        Settings.NONE,
+                        RedisPolicy.of(RedisLockOptions.DEFAULTS, 1)))) {
             RedisKeys keys = RedisKeys.of("a");
             RedisServer from = cluster.masterOf(keys.lock());
             int target = (cluster.masters().indexOf(from) + 1) % 3;

@@ -36,6 +36,11 @@ class RedisSentinelContractTest extends LockBackendContract {
     }
 
     @Override
+    protected boolean reclaimsLocks() {
+        return true;
+    }
+
+    @Override
     protected void loseFromStore(String name) {
         RedisLockContractTest.lose(Servers.shared().redisSentinels().primary(), name);
     }

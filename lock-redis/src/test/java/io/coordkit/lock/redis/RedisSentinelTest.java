@@ -50,8 +50,6 @@ class RedisSentinelTest {
             replicas.forEach(RedisServer::pause);
             first.command("CLIENT", "KILL", "TYPE", "replica"); // otherwise the writes wait in the replicas' sockets
             Hold vanishing = withLongTtl.mutex("vanishing").acquire(MAX_WAIT);
-            CountDownLatch vanished = new CountDownLatch(1);
-            vanishing.onLost(vanished::countDown);
             long killedAt = System.nanoTime();
             first.kill9();
             replicas.forEach(RedisServer::resume);
@@ -65,12 +63,8 @@ class RedisSentinelTest {
                 assertThat(next.token()).isGreaterThan(expiring.token());
             }
             assertThat(redis.primary()).isNotSameAs(first);
-            try (Hold again = others.mutex("vanishing").acquire(MAX_WAIT)) {
-                assertThat(again.token()).isGreaterThan(vanishing.token());
-                assertThat(vanished.await(MAX_WAIT.toSeconds(), TimeUnit.SECONDS))
-                        .as("the holder whose lock was on no replica is notified")
-                        .isTrue();
-            }
+            await("the lock that was on no replica is reclaimed", MAX_WAIT, () -> has(redis.primary(), "vanishing"));
+            vanishing.check();
             await(
                     "the lock that was on the replica needs a renewal",
                     MAX_WAIT,

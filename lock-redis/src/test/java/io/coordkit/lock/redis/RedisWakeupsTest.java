@@ -64,7 +64,7 @@ class RedisWakeupsTest {
         List<RedisLockBackend> backends = new ArrayList<>();
         try {
             for (int i = 0; i < 6; i++) {
-                backends.add(RedisLockOpener.open(RedisAddress.parse(uri), Settings.NONE, false));
+                backends.add(RedisLockOpener.open(RedisAddress.parse(uri), Settings.NONE));
             }
             Candidacy holder = backends.get(0).stand(name, LONG_TTL, () -> {});
             assertThat(get(holder.request())).isInstanceOf(Answer.Granted.class);

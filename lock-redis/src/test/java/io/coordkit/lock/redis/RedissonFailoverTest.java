@@ -18,6 +18,10 @@ class RedissonFailoverTest extends RedisFailoverCases {
     }
 
     static Application open(RedisAddress address) {
+        return open(address, PING_MILLIS);
+    }
+
+    static Application open(RedisAddress address, int pingMillis) {
         Config config = new Config().setThreads(2).setNettyThreads(2);
         String[] uris = address.uris().toArray(String[]::new);
         BaseConfig<?> servers = switch (address.topology()) {
@@ -30,7 +34,7 @@ class RedissonFailoverTest extends RedisFailoverCases {
                         .setMasterName(address.masterName())
                         .setSubscriptionMode(SubscriptionMode.MASTER);
         };
-        servers.setPingConnectionInterval(PING_MILLIS);
+        servers.setPingConnectionInterval(pingMillis);
         RedissonClient redisson = Redisson.create(config);
         return new Application(RedissonConnection.using(redisson), redisson::shutdown);
     }

@@ -50,7 +50,8 @@ class RedissonWakeupsTest {
             Hold held = mine.mutex("dead").acquire(MAX_WAIT);
             RedissonClient redisson = redisson(server, "");
             for (int i = 0; i < 20; i++) {
-                RedisLockBackend crashed = RedisLockBackend.over(RedissonConnection.using(redisson), () -> {}, false);
+                RedisLockBackend crashed =
+                        RedisLockBackend.over(RedissonConnection.using(redisson), () -> {}, RedisPolicy.DEFAULTS);
                 crashed.stand("dead", LONG_TTL, () -> {})
                         .request()
                         .toCompletableFuture()

@@ -298,8 +298,8 @@ abstract class ReplicaAcksCases {
     @Test
     void clientThatTheApplicationHasShutDown_failsEachRequest() {
         Application application = application(RedisAddress.parse(primary.uri()));
-        RedisLockBackend backend = closing(Patiently.open(
-                () -> RedisLockBackend.over(RedisConnection.of(application.redis()), () -> {}, false, 1)));
+        RedisLockBackend backend = closing(Patiently.open(() -> RedisLockBackend.over(
+                RedisConnection.of(application.redis()), () -> {}, RedisPolicy.of(RedisLockOptions.DEFAULTS, 1))));
 
         application.close();
 
@@ -316,7 +316,8 @@ abstract class ReplicaAcksCases {
     private RedisLockBackend backend() {
         RedisConnection redis = RedisConnection.of(
                 closing(application(RedisAddress.parse(primary.uri()))).redis());
-        return closing(Patiently.open(() -> RedisLockBackend.over(redis, () -> {}, false, 1, () -> replicaTimeout)));
+        return closing(Patiently.open(() ->
+                RedisLockBackend.over(redis, () -> {}, RedisLockContractTest.withoutWatch(1), () -> replicaTimeout)));
     }
 
     private void pauseReplica() {

@@ -116,7 +116,7 @@ class RestrictedRedisTest {
         try (LockClient locks = locks(uri)) {
             locks.mutex("job").acquire(WAIT).closeAndWait(WAIT);
         }
-        List<String> buckets = found("(ck:\\{\\d+})", servers.get(0).command("KEYS", "ck:*"));
+        List<String> buckets = found("(ck:\\{\\d+})", servers.get(0).command("KEYS", "ck:{*[0-9]}:h"));
         admit(servers, NO_CLUSTER + " resetkeys ~" + buckets.get(0) + "*");
         try (LockClient locks = locks(uri)) {
             assertThat(locks.mutex("job").acquire(WAIT).isHeld()).isTrue();

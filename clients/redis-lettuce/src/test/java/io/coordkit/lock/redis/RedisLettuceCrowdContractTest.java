@@ -41,7 +41,7 @@ class RedisLettuceCrowdContractTest extends LockCrowdContract {
 
     @Override
     protected LockBackend openBackend() {
-        return RedisLockBackend.over(redis, () -> {}, false);
+        return RedisLockBackend.over(redis, () -> {}, RedisLockContractTest.withoutWatch(0));
     }
 
     @Override

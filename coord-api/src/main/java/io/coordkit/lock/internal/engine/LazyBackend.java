@@ -186,5 +186,10 @@ final class LazyBackend implements LockBackend {
         public CompletionStage<Optional<String>> poll() {
             return standing().thenCompose(Candidacy::poll);
         }
+
+        @Override
+        public Optional<String> knownLoss() {
+            return Optional.ofNullable(real).flatMap(Candidacy::knownLoss);
+        }
     }
 }

@@ -78,6 +78,11 @@ final class LeasedRequest implements Candidacy {
         return candidacy.poll();
     }
 
+    @Override
+    public Optional<String> knownLoss() {
+        return candidacy.knownLoss();
+    }
+
     /** Replaces the minimum time. */
     void keepAtLeast(long from, Duration time) {
         minimumEnd = from + time.toNanos();

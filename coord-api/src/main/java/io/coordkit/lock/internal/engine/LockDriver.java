@@ -65,12 +65,17 @@ final class LockDriver implements LockEffects {
     }
 
     private Candidacy newCandidacy(LockRequest request) {
-        return id.newCandidacy(
-                client.backend,
-                client.options.ttl(),
-                () -> update(now -> now.woken(request)),
-                timing,
-                request::isReceived);
+        return id.newCandidacy(client.backend, client.options.ttl(), () -> woken(request), timing, request::isReceived);
+    }
+
+    private void woken(LockRequest request) {
+        Optional<String> loss = request.isReceived() ? request.candidacy().knownLoss() : Optional.empty();
+        update(now -> {
+            if (loss.isPresent() && now.stillHolds(request)) {
+                now.lose(loss.get());
+            }
+            now.woken(request);
+        });
     }
 
     LockId id() {
