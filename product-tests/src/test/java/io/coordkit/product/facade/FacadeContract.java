@@ -39,7 +39,7 @@ abstract class FacadeContract {
     }
 
     @Test
-    void F1_withoutFaults_theNaiveBankIsRight() {
+    void F1_withoutAFence_theNaiveBankIsRight() {
         rounds.forEach(round -> rejectFindings(round, round.calm, finding -> true));
     }
 

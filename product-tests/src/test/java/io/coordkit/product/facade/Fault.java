@@ -1,6 +1,7 @@
 package io.coordkit.product.facade;
 
 import io.coordkit.product.facade.BankProcess.Command;
+import io.coordkit.testkit.server.RedisEndpoint;
 import io.coordkit.testkit.server.SqlEndpoint;
 import io.coordkit.testkit.server.TcpProxy;
 import io.coordkit.testkit.server.TestServer;
@@ -63,7 +64,7 @@ enum Fault {
     RESTART_LOCK_STORE {
         @Override
         String cause(Deployment bank) {
-            bank.stores.locks.forEach(TestServer::restart);
+            bank.stores.locks.servers().forEach(TestServer::restart);
             return "Restart of the lock store";
         }
     },
@@ -126,7 +127,35 @@ enum Fault {
             }
             return "Plain dump of north";
         }
+    },
+    /** The new primary lacks the locks of a running transfer. */
+    REDIS_FAILOVER_IN_TRANSFER {
+        @Override
+        String cause(Deployment bank) {
+            RedisEndpoint redis = bank.stores.locks.redis().orElseThrow();
+            redis.promoteReplica();
+            duringTransfer(bank, () -> {
+                redis.leadToReplica().kill9();
+                sleep(BEYOND_GRACE_PERIOD);
+            });
+            return "Failover of Redis in a transfer";
+        }
+    },
+    REDIS_RESTART_IN_TRANSFER {
+        @Override
+        String cause(Deployment bank) {
+            duringTransfer(bank, () -> {
+                bank.stores.locks.servers().forEach(TestServer::restart);
+                sleep(BEYOND_GRACE_PERIOD);
+            });
+            return "Restart of Redis in a transfer";
+        }
     };
+
+    /** The faults that must do no harm even without a fence. */
+    static final List<Fault> OF_REDIS = List.of(REDIS_FAILOVER_IN_TRANSFER, REDIS_RESTART_IN_TRANSFER);
+
+    private static final Duration BEYOND_GRACE_PERIOD = Duration.ofSeconds(7);
 
     /** Longer than the locks and leases of {@link Mode#FENCED}. */
     private static final Duration BEYOND_LEASES = Duration.ofSeconds(5);
@@ -134,9 +163,10 @@ enum Fault {
     /** Returns the title of this fault when it is over. */
     abstract String cause(Deployment bank);
 
-    /** Each fault once, in a random order. */
+    /** Each of the other faults once, in a random order. */
     static List<Fault> plan(Stack stack, boolean isReadOnlySwitchover, Random random) {
         List<Fault> plan = new ArrayList<>(List.of(values()));
+        plan.removeAll(OF_REDIS);
         Collections.shuffle(plan, random);
         plan.remove(stack.isMySql() && isReadOnlySwitchover ? SWITCHOVER : READ_ONLY_SWITCHOVER);
         if (!stack.isMySql() || !PlainDump.isInstalled()) {
@@ -150,23 +180,30 @@ enum Fault {
         return plan;
     }
 
-    /** Begins when a transfer has written to the old primary, but not prepared yet. Returns the database's name. */
+    /** Returns the database's name. */
     private static String switchOver(Deployment bank, Consumer<SqlEndpoint> promotion) {
+        SqlEndpoint database = bank.stores.switching;
+        duringTransfer(bank, () -> {
+            promotion.accept(database);
+            database.leadTo(database.second());
+            bank.tell(Command.EVICT_CONNECTIONS);
+        });
+        return bank.stores.nameOf(database);
+    }
+
+    /** Causes a fault while a transfer has its locks and has written, but has not prepared yet. */
+    private static void duringTransfer(Deployment bank, Runnable fault) {
         Machine slow = bank.anyMachine();
         Instant now = Instant.now();
         slow.tell(Command.HOLD_ONE);
-        SqlEndpoint database = bank.stores.switching;
         try {
             bank.expect(
                     () -> slow.eventsSince(now).stream().anyMatch(event -> event.action() == Event.Action.HELD),
                     "Process " + slow.name + " writes in no two-phase commit");
-            promotion.accept(database);
-            database.leadTo(database.second());
-            bank.tell(Command.EVICT_CONNECTIONS);
+            fault.run();
         } finally {
             slow.tell(Command.GO_ON);
         }
-        return bank.stores.nameOf(database);
     }
 
     static void sleep(Duration time) {

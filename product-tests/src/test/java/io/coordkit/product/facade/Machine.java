@@ -29,8 +29,8 @@ final class Machine implements AutoCloseable {
         this.name = name;
         this.journal = new Journal(folder, name);
         this.log = folder.resolve(name + ".log");
-        String lockUri = stores.locks.stream()
-                .map(server -> proxyTo(server.port()))
+        String lockUri = stores.locks.ports().stream()
+                .map(this::proxyTo)
                 .collect(joining(",", stores.stack.lockScheme + "://", ""));
         List<String> arguments =
                 new ArrayList<>(List.of(mode.name(), folder.toString(), name, Long.toString(seed), lockUri));

@@ -5,7 +5,7 @@ import java.util.Map;
 
 /** How carefully the bank is set up. */
 enum Mode {
-    /** For a time without faults: default settings, and no fence. */
+    /** Default settings, and no fence. */
     NAIVE(Duration.ofSeconds(30), Map.of()),
 
     /** For a time with faults: a fence, and short timeouts, so that each fault is over in seconds. */

@@ -38,13 +38,14 @@ final class Report {
         lines.addAll(List.of("### " + title, "", round.servers + missingDump(), ""));
         lines.add("| Stage | Transfers by | Committed | Aborted | Unknown | Only exceptions | Retries |");
         lines.add("|---|---|--:|--:|--:|--:|--:|");
-        counts("Without faults", round.calm);
-        counts("Under faults", round.stormy);
+        counts("Without a fence", round.calm);
+        counts("With a fence", round.stormy);
         lines.addAll(List.of("", LEGEND));
         lines.addAll(List.of("", "![Commits per second, with the faults marked](commits.svg)", ""));
+        faults(round.calm);
         faults(round.stormy);
-        findings("Without faults", round.calm);
-        findings("Under faults", round.stormy);
+        findings("Without a fence", round.calm);
+        findings("With a fence", round.stormy);
         try {
             Files.write(folder.resolve("report.md"), lines);
             Files.writeString(folder.resolve("commits.svg"), new CommitChart(round.stormy).svg(title));
@@ -75,6 +76,9 @@ final class Report {
     }
 
     private void faults(Stage stage) {
+        if (stage.incidents().isEmpty()) {
+            return;
+        }
         lines.addAll(List.of("| Fault | Began at | Lasted | Wait until all processes worked |", "|---|--:|--:|--:|"));
         for (Incident fault : stage.incidents()) {
             lines.add("| %s | %s | %s | %s |"

@@ -12,7 +12,7 @@ import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /**
- * One run of the bank on new servers: first naive and without faults, then with a fence and with faults. The seed
+ * One run of the bank on new servers: first naive, with only the faults of Redis, then with a fence and all others. The seed
  * decides the faults, their order and their victims, but not the timing of threads.
  */
 final class Round {
@@ -62,6 +62,10 @@ final class Round {
             if (bank.worksAfter("its start")) {
                 bank.anyMachine().moveAwayFromSouth();
                 bank.await(() -> commits(bank) >= CALM_COMMITS); // a slow machine may reach fewer
+                boolean works = stores.locks.redis().isPresent();
+                for (Fault fault : Fault.OF_REDIS) {
+                    works = works && bank.survives(fault);
+                }
             }
             calm = bank.finish();
         }

@@ -1,9 +1,5 @@
 package io.coordkit.product.facade;
 
-import io.coordkit.testkit.server.EtcdServer;
-import io.coordkit.testkit.server.RedisServer;
-import io.coordkit.testkit.server.TestServer;
-import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
@@ -44,14 +40,5 @@ enum Stack {
     /** MariaDB counts too. */
     boolean isMySql() {
         return this != POSTGRESQL_REDIS;
-    }
-
-    /** As in the quick starts, Redis has no persistence. So a restart loses its locks. */
-    List<? extends TestServer> startLockServers() {
-        return switch (this) {
-            case MYSQL_REDIS, MYSQL_LAST_RESOURCE, POSTGRESQL_REDIS, MARIADB_REDIS -> List.of(RedisServer.start());
-            case MYSQL_REDLOCK -> RedisServer.startSeveral(3);
-            case MYSQL_ETCD -> List.of(EtcdServer.start());
-        };
     }
 }

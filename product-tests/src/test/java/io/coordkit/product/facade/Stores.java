@@ -2,7 +2,6 @@ package io.coordkit.product.facade;
 
 import io.coordkit.testkit.internal.MissingServer;
 import io.coordkit.testkit.server.SqlEndpoint;
-import io.coordkit.testkit.server.TestServer;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -12,7 +11,7 @@ import java.util.List;
  */
 final class Stores implements AutoCloseable {
     final Stack stack;
-    final List<? extends TestServer> locks;
+    final LockStore locks;
     final SqlEndpoint north;
     final SqlEndpoint south;
     final SqlEndpoint switching;
@@ -29,8 +28,8 @@ final class Stores implements AutoCloseable {
             closers.add(switching::close);
             failing = startDatabase(true);
             closers.add(failing::close);
-            locks = stack.startLockServers();
-            locks.forEach(server -> closers.add(server::close));
+            locks = LockStore.start(stack);
+            closers.add(locks::close);
         } catch (RuntimeException e) {
             close();
             throw e;
@@ -63,7 +62,7 @@ final class Stores implements AutoCloseable {
         String lockStore = stack == Stack.MYSQL_ETCD ? "etcd" : "Redis";
         return (isMariaDb && stack != Stack.MARIADB_REDIS ? "**MariaDB stood in for MySQL,** which needs Docker. " : "")
                 + "Servers: " + database + " " + north.first().version() + " and " + lockStore + " "
-                + locks.get(0).version() + ".";
+                + locks.servers().get(0).version() + ".";
     }
 
     @Override
