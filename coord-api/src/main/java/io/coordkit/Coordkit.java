@@ -246,7 +246,8 @@ public final class Coordkit implements AutoCloseable, OpenParts {
      * Closes everything that the instance has opened. Deliveries, steps and calls from other services may still be
      * running. They first get 5 s to end, and can use the whole instance during that time. Unfinished work resumes at
      * the next startup, or in another process. Returns within 15 s, even if a store does not answer. Its components
-     * then continue to close in the background. Idempotent.
+     * then continue to close in the background. A lock whose holder still works is not freed; see
+     * {@link LockClient#close}. Idempotent.
      */
     @Override
     public void close() {

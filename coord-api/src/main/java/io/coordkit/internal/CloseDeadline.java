@@ -33,13 +33,16 @@ public final class CloseDeadline {
     /** Ends before the reserve begins, so that a component can still tidy up in its store. */
     private static final Duration LIMIT_FOR_CODE = Duration.ofSeconds(10);
 
-    /** By {@link System#nanoTime}. Only the threads that close a component have it, and they do nothing else. */
-    private static final ThreadLocal<@Nullable Long> END_OF_GRACE = new ThreadLocal<>();
+    /** Only the threads that close a component have it, and they do nothing else. */
+    private static final ThreadLocal<@Nullable Closing> CLOSING = new ThreadLocal<>();
 
     private static final Logger log = LoggerFactory.getLogger(CloseDeadline.class);
 
     private final Threads threads;
     private final AtomicLong usedNanos = new AtomicLong();
+
+    /** @param endOfGrace by {@link System#nanoTime} */
+    private record Closing(Thread caller, long endOfGrace) {}
 
     public CloseDeadline(Threads threads) {
         this.threads = threads;
@@ -47,8 +50,16 @@ public final class CloseDeadline {
 
     /** Shortens a wait for the application's code, if this thread closes a component within a deadline. */
     public static Duration graceLeft(Duration usual) {
-        Long end = END_OF_GRACE.get();
-        return end == null ? usual : Duration.ofNanos(Math.min(usual.toNanos(), Math.max(0, end - System.nanoTime())));
+        Closing closing = CLOSING.get();
+        return closing == null
+                ? usual
+                : Duration.ofNanos(Math.min(usual.toNanos(), Math.max(0, closing.endOfGrace() - System.nanoTime())));
+    }
+
+    /** Returns the thread on whose behalf this thread closes a component, or else this thread. */
+    public static Thread closingThread() {
+        Closing closing = CLOSING.get();
+        return closing == null ? Thread.currentThread() : closing.caller();
     }
 
     /** Closes a component, and waits for that as long as the limit allows. */
@@ -57,9 +68,9 @@ public final class CloseDeadline {
         Duration share = Collections.min(List.of(left, SHARE_OF_RESERVE));
         Duration wait = Collections.max(List.of(left.minus(RESERVE), share));
         long began = System.nanoTime();
-        long endOfGrace = began + LIMIT_FOR_CODE.toNanos() - usedNanos.get();
+        Closing closing = new Closing(closingThread(), began + LIMIT_FOR_CODE.toNanos() - usedNanos.get());
         Runnable limited = () -> {
-            END_OF_GRACE.set(endOfGrace);
+            CLOSING.set(closing);
             close.run();
         };
         try {

@@ -77,9 +77,10 @@ final class Candidate {
                 log.debug("Interrupted; {}", closed ? "the election is closed" : "waiting again");
             } catch (LockLostException lost) {
                 log.warn(
-                        "Election '{}': this candidate is no longer leader ({}). It waits to lead again",
+                        "Election '{}': this candidate is no longer leader ({}){}",
                         label(),
-                        lost.getMessage());
+                        lost.getMessage(),
+                        closed ? "" : ". It waits to lead again");
             } catch (LockUnreachableException e) {
                 log.warn("Election '{}': the lock store does not answer ({}). Trying again", label(), e.getMessage());
                 pause(PAUSE.after(1));
@@ -208,7 +209,7 @@ final class Candidate {
             if (Thread.currentThread() != thread && !wait.hasEnded()) {
                 log.warn(
                         "Election '{}': the leader's code was told to stop {} ago and still runs. This candidate keeps"
-                                + " the lock until that code returns",
+                                + " the lock until that code returns, or for at most one TTL after its lock client is closed",
                         label(),
                         LogText.duration(CLOSE_WAIT));
             }

@@ -2,6 +2,7 @@ package io.coordkit.lock;
 
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.internal.engine.CombinedWait;
+import io.coordkit.lock.internal.engine.HoldMarks;
 import io.coordkit.lock.internal.engine.LockArguments;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -100,6 +101,7 @@ public final class CountingSemaphore {
                 return answered ? Optional.empty() : tryAcquire();
             }
             try {
+                HoldMarks.guardsWork(turn.get(), false);
                 current.answered();
                 Optional<Permit> freeByNow = freeNow(current);
                 return freeByNow.isPresent() ? freeByNow : awaitOne(current);
@@ -144,6 +146,7 @@ public final class CountingSemaphore {
     }
 
     private Permit permit(Hold slot) {
+        HoldMarks.receivedByThisThread(slot);
         return new Permit(name, slot);
     }
 

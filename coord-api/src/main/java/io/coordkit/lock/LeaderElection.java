@@ -69,8 +69,8 @@ public final class LeaderElection implements AutoCloseable {
      * Reads the leader of an election from the store. The caller need not be a candidate. The answer is only a hint: after
      * a crash, it names the dead leader for up to one TTL.
      *
-     * <p>A call inspects one lock. Until this client knows the leader's address, it also lists locks, for which the store
-     * may scan all its keys. So do not poll for a leader that has no address.
+     * <p>A call inspects two locks. Until this client knows the leader's address, it lists locks instead, for which the
+     * store may scan all its keys. So do not poll for a leader that has no address.
      *
      * @return empty if there is no leader
      * @throws io.coordkit.BackendUnreachableException if the store did not answer
@@ -114,7 +114,8 @@ public final class LeaderElection implements AutoCloseable {
     /**
      * Leaves the election. If this candidate is the leader, {@link Leader#lead} is interrupted, or
      * {@link LeaderListener#deposed} is called. The candidate keeps the lock until that method returns. This method waits
-     * up to 5 seconds for that. Idempotent.
+     * up to 5 seconds for that. If that method also outlasts {@link LockClient#close}, the lock expires after its TTL.
+     * Idempotent.
      */
     @Override
     public void close() {

@@ -17,8 +17,9 @@ public interface LeaderListener {
 
     /**
      * Stops the leader's work. The election does not interrupt this method. After {@link LeaderElection#resign} or
-     * {@link LeaderElection#close}, no other candidate is elected until it returns. After the loss of the lock, another
-     * process may already be the leader.
+     * {@link LeaderElection#close}, no other candidate is elected until it returns. If the lock client is closed
+     * meanwhile, that holds until the lock's TTL is over. After any other loss of the lock, another process may already
+     * be the leader. {@link LeaderElection#leaderOf} reports no address while this method runs.
      */
     void deposed() throws Exception;
 }

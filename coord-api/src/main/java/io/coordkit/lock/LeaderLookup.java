@@ -1,6 +1,7 @@
 package io.coordkit.lock;
 
 import io.coordkit.lock.internal.engine.LeaderMarker;
+import io.coordkit.lock.internal.engine.LeaderMarker.Published;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -10,45 +11,47 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 
 /**
- * Finds leaders for one lock client. Listing the {@link LeaderMarker}s can scan the whole store, so an address is
- * remembered for as long as the election's lock has the same grant, and concurrent callers share one listing.
- * Thread-safe.
+ * Finds leaders for one lock client. Listing the {@link LeaderMarker}s can scan the whole store, so concurrent
+ * callers share one listing, and its result is remembered for as long as the election's lock has the same grant. Later
+ * calls only inspect that marker, which a leader removes when its term begins to end. Thread-safe.
  */
 final class LeaderLookup {
     private static final int MAX_ELECTIONS = 10_000;
 
     /** By the election's name; only leaders whose address is known. */
-    private final Map<String, LeaderStatus> known = Collections.synchronizedMap(new LinkedHashMap<>() {
+    private final Map<String, Known> known = Collections.synchronizedMap(new LinkedHashMap<>() {
         @Override
-        protected boolean removeEldestEntry(Map.Entry<String, LeaderStatus> eldest) {
+        protected boolean removeEldestEntry(Map.Entry<String, Known> eldest) {
             return size() > MAX_ELECTIONS;
         }
     });
 
-    private final Map<Term, FutureTask<Optional<String>>> listings = new ConcurrentHashMap<>();
+    private final Map<Term, FutureTask<Optional<Published>>> listings = new ConcurrentHashMap<>();
 
     private record Term(String election, long grant) {}
+
+    private record Known(LockStatus lock, Published marker) {}
 
     Optional<LeaderStatus> find(LockAdmin admin, String name) throws InterruptedException {
         LockStatus lock = admin.inspect(name).orElse(null);
         if (lock == null) {
             return Optional.empty();
         }
-        LeaderStatus last = known.get(name);
-        Optional<String> address = last != null && isSameGrant(last.lock(), lock)
-                ? last.address()
-                : listed(admin, new Term(name, lock.grant()));
-        LeaderStatus leader = new LeaderStatus(lock, address.orElse(null));
-        if (address.isPresent()) {
-            known.put(name, leader);
+        Known last = known.get(name);
+        Optional<Published> marker;
+        if (last != null && isSameGrant(last.lock(), lock)) {
+            marker = admin.inspect(last.marker().name()).map(held -> last.marker());
+        } else {
+            marker = listed(admin, new Term(name, lock.grant()));
+            marker.ifPresent(found -> known.put(name, new Known(lock, found)));
         }
-        return Optional.of(leader);
+        return Optional.of(new LeaderStatus(lock, marker.map(Published::address).orElse(null)));
     }
 
-    private Optional<String> listed(LockAdmin admin, Term term) throws InterruptedException {
-        FutureTask<Optional<String>> own =
-                new FutureTask<>(() -> LeaderMarker.addressOf(admin, term.election(), term.grant()));
-        FutureTask<Optional<String>> running = listings.putIfAbsent(term, own);
+    private Optional<Published> listed(LockAdmin admin, Term term) throws InterruptedException {
+        FutureTask<Optional<Published>> own =
+                new FutureTask<>(() -> LeaderMarker.find(admin, term.election(), term.grant()));
+        FutureTask<Optional<Published>> running = listings.putIfAbsent(term, own);
         if (running == null) {
             own.run();
             listings.remove(term);

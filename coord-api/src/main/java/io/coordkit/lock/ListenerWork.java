@@ -29,6 +29,7 @@ record ListenerWork(LockClient locks, String name, String address, LeaderListene
                     term.resign();
                 }
             } finally {
+                marker.withdraw(); // first, so that no caller is sent to a process that no longer leads
                 term.end();
                 depose(term);
                 leadership.close();

@@ -60,9 +60,17 @@ public interface LockClient extends AutoCloseable {
     LockGuarantees guarantees();
 
     /**
-     * Closes the client. All waits end with an error, all open holds are reported as lost, and all locks are released.
-     * This method waits for the store's answers for at most the TTL or 5 seconds, whichever is shorter. If the server
-     * hangs, the connection is then closed in the background. Idempotent.
+     * Closes the client, but never frees a lock whose holder may still work. All waits end with an error, and all open
+     * holds are reported as lost. Each lock is released when its holds are closed. If that does not happen in time, the
+     * lock stays taken until its TTL or lease is over, and a warning names it.
+     *
+     * <p>Two kinds of locks are released at once: those that a blocking call has returned to the thread that calls this
+     * method, and reentrant locks whose thread has ended. A hold from {@link Hold#reenter} or
+     * {@link Mutex#acquireAsync} belongs to no thread. So if you pass a hold to another thread, pass one of these.
+     *
+     * <p>This method waits for the holders and the store for the TTL or 5 seconds, whichever is shorter, and then at most
+     * one more second. An interrupt ends only the wait for the holders. If the server hangs, the connection is closed in
+     * the background. Idempotent.
      */
     @Override
     void close();

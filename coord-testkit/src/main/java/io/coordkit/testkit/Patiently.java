@@ -2,6 +2,7 @@ package io.coordkit.testkit;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.lock.Hold;
+import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockLostException;
 import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.lock.Mutex;
@@ -57,6 +58,19 @@ public final class Patiently {
                     throw e;
                 }
             }
+        }
+    }
+
+    /**
+     * Closes a client without its wait for open holds of other threads, whose locks then expire. A client ends that wait
+     * if the closing thread is interrupted.
+     */
+    public static void closeWithoutWaiting(LockClient client) {
+        Thread.currentThread().interrupt();
+        try {
+            client.close();
+        } finally {
+            Thread.interrupted();
         }
     }
 

@@ -68,7 +68,10 @@ public interface LockBackend extends AutoCloseable {
         return Optional.empty();
     }
 
-    /** Closes the connections that the backend opened itself. Connections that it was given stay open. */
+    /**
+     * Closes the connections that the backend opened itself. Connections that it was given stay open. A granted lock that
+     * was not abandoned must stay taken until its TTL or lease is over, because its holder may still work.
+     */
     @Override
     void close();
 }

@@ -58,7 +58,8 @@ final class FaultyBackend implements LockBackend {
         Duration kept = fault == LockFault.L9_DEAD_HOLDERS_STAY ? ttl.multipliedBy(DEAD_STAY) : ttl;
         FaultyCandidacy request =
                 new FaultyCandidacy(store.lock(stored), fault, ttl, wake, own -> backend.stand(stored, kept, own));
-        if (fault == LockFault.L66_A_CLOSED_CLIENT_FREES_ITS_LOCKS) {
+        if (fault == LockFault.L66_A_CLOSED_CLIENT_FREES_ITS_LOCKS
+                || fault == LockFault.L17_THE_BACKEND_FREES_ITS_LOCKS_AT_ITS_CLOSE) {
             requests.add(request);
         }
         return request;
@@ -110,7 +111,8 @@ final class FaultyBackend implements LockBackend {
 
     @Override
     public void close() {
-        requests.stream().filter(FaultyCandidacy::isLeased).forEach(FaultyCandidacy::abandon);
+        boolean freesLeases = fault == LockFault.L66_A_CLOSED_CLIENT_FREES_ITS_LOCKS;
+        requests.stream().filter(request -> request.isLeased() == freesLeases).forEach(FaultyCandidacy::abandon);
         LockSupport.unpark(thread);
         backend.close();
     }

@@ -19,11 +19,13 @@ import io.coordkit.lock.ReentrantMultiLock;
 import io.coordkit.lock.memory.MemoryLocks;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordEvent.LockAcquired;
+import io.coordkit.observe.CoordEvent.LockLost;
 import io.coordkit.observe.CoordEvent.LockNotAcquired;
 import io.coordkit.observe.CoordEvent.LockRequested;
 import io.coordkit.testkit.time.ManualScheduler;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -49,6 +51,7 @@ class LeasedMultiLockTest {
     private Runnable beforeLastLock = () -> {};
     private Runnable afterLastLock = () -> {};
     private int attempts;
+    private final List<String> losses = new CopyOnWriteArrayList<>();
     /** Holds a lock until it has refused a call. */
     private @Nullable Hold rival;
 
@@ -81,6 +84,8 @@ class LeasedMultiLockTest {
             rival.close();
         } else if (event instanceof LockAcquired acquired && acquired.lock().equals("c") && attempts == 1) {
             afterLastLock.run();
+        } else if (event instanceof LockLost lost) {
+            losses.add(lost.lock());
         }
     }
 
@@ -122,6 +127,24 @@ class LeasedMultiLockTest {
         assertThat(call.acquire(this, PATIENCE)).isBetween(ALMOST_THE_LEASE, LEASE);
         assertThat(attempts).isOne();
         assertThat(locked()).containsExactly("a", "b", "c");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void aLeaseThatEnds_isReportedAsALoss_onlyAfterTheWait(Call call) throws InterruptedException {
+        beforeLastLock = () -> time.advance(ofSeconds(6));
+        call.acquire(this, PATIENCE);
+        assertThat(losses).isEmpty();
+        time.advance(ofSeconds(6));
+        assertThat(losses).containsExactlyInAnyOrder("a", "b", "c");
+    }
+
+    @Test
+    void anOuterLeaseThatEndsDuringTheWait_isReportedAsALoss() {
+        client.mutex("a").withLease(LEASE).asReentrantLock().lock();
+        beforeLastLock = () -> time.advance(ofSeconds(6));
+        all.asReentrantLock().lock();
+        assertThat(losses).containsExactly("a");
     }
 
     @ParameterizedTest

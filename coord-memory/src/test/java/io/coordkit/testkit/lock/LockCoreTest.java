@@ -15,6 +15,7 @@ import io.coordkit.lock.memory.MemoryLocks;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordEvent.LockAcquired;
 import io.coordkit.observe.CoordEvent.LockLost;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.time.ManualScheduler;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -44,7 +45,7 @@ class LockCoreTest {
 
     @AfterEach
     void close() {
-        client.close();
+        Patiently.closeWithoutWaiting(client);
     }
 
     @Test

@@ -59,7 +59,7 @@ class LockFailureTest {
 
     @AfterEach
     void close() {
-        client.close();
+        Patiently.closeWithoutWaiting(client);
     }
 
     @Test

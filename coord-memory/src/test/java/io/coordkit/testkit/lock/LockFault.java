@@ -22,9 +22,9 @@ enum LockFault {
     /** Shows wherever the store cannot renew. */
     L7_ONLY_THE_FIRST_RENEWAL_EXTENDS("L27", "L29", "L30", "L47"),
     /** Shows wherever a deadline passes, or has passed. */
-    L8_THE_DEADLINE_IS_TOO_LATE("L24", "L30", "L32"),
+    L8_THE_DEADLINE_IS_TOO_LATE("L17", "L24", "L30", "L32"),
     /** Shows wherever a client waits for a TTL to pass. */
-    L9_DEAD_HOLDERS_STAY("L24", "L29", "L30", "L45", "L58", "L84"),
+    L9_DEAD_HOLDERS_STAY("L17", "L24", "L29", "L30", "L45", "L58", "L84"),
     /** Shows wherever a loss has to be noticed. */
     L10_RENEWALS_OF_LOST_LOCKS_SUCCEED("L20", "L21", "L42", "L44", "L47", "L48"),
     /** Shows wherever the old holder of a lost lock closes its hold. */
@@ -40,6 +40,8 @@ enum LockFault {
     L16_A_STORE_THAT_HANGS_IS_WAITED_FOR,
     /** Shows wherever closing a client must release its locks. */
     L17_CLOSE_DOES_NOTHING("L46", "L66"),
+    /** As a store that ends the client's session. */
+    L17_THE_BACKEND_FREES_ITS_LOCKS_AT_ITS_CLOSE,
     /** Shows wherever a lock is asked for right after its release. */
     L18_A_RELEASED_LOCK_RESTS_A_WHILE("L16", "L25", "L34", "L64", "L72", "L79", "L82"),
     L19_RENEWS_AFTER_RELEASE,
@@ -115,7 +117,8 @@ enum LockFault {
     L75_POLLS_FIND_NO_LOSS,
     L76_THE_HOLD_OUTLASTS_THE_UNLOCK("L78"),
     /** Shows wherever two clients share a read-write lock. */
-    L77_EACH_CLIENT_HAS_ITS_OWN_READ_WRITE_LOCK("L50", "L51", "L52", "L53", "L54", "L55", "L56", "L73", "L74", "L85"),
+    L77_EACH_CLIENT_HAS_ITS_OWN_READ_WRITE_LOCK(
+            "L17", "L50", "L51", "L52", "L53", "L54", "L55", "L56", "L73", "L74", "L85"),
     L78_LOCK_HIDES_THE_END_OF_A_LEASE,
     L79_UNLOCK_DOES_NOT_WAIT,
     L81_THE_STORE_GETS_ONLY_THE_WAIT,

@@ -10,6 +10,7 @@ import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockOptions;
 import io.coordkit.lock.memory.MemoryLocks;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.time.ManualScheduler;
 import java.util.ArrayList;
 import java.util.List;
@@ -73,9 +74,10 @@ class MemoryTimeTest {
         LockClient staying = store.connect();
         Hold held = staying.mutex("x").acquireAsync(ofDays(1)).join();
         closing.mutex("y").acquireAsync(ofDays(1)).join();
-        closing.close();
+        Patiently.closeWithoutWaiting(closing);
         time.advance(ofMinutes(5));
         held.check();
+        held.close();
         staying.close();
     }
 
@@ -90,6 +92,6 @@ class MemoryTimeTest {
         time.advance(ofSeconds(1));
         assertThat(waiting).isCompletedExceptionally();
         other.close();
-        one.close();
+        Patiently.closeWithoutWaiting(one);
     }
 }

@@ -108,12 +108,12 @@ class StandingElectionTest {
     }
 
     @Test
-    void resign_deposesUnderTheLock_andLetsAnotherCandidateLead() throws InterruptedException {
+    void resign_deposesUnderTheLock_withoutAnAddress_andLetsAnotherCandidateLead() throws InterruptedException {
         LeaderElection a = join(
                 "a",
                 NOTHING,
                 () -> calls.add("locked: " + isLocked("jobs") + ", leading: "
-                        + candidates.get(0).isLeader()));
+                        + candidates.get(0).isLeader() + ", " + address()));
         expect("a elected");
         assertThat(address()).hasValue("a");
         LeaderElection b = join("b");
@@ -121,8 +121,8 @@ class StandingElectionTest {
         b.resign();
 
         a.resign();
-        assertThat(calls).startsWith("locked: true, leading: false", "a deposed");
-        expect("locked: true, leading: false", "a deposed", "b elected");
+        assertThat(calls).startsWith("locked: true, leading: false, Optional.empty", "a deposed");
+        expect("locked: true, leading: false, Optional.empty", "a deposed", "b elected");
         assertThat(address()).as("although one client has both candidates").hasValue("b");
 
         b.close();
@@ -176,7 +176,7 @@ class StandingElectionTest {
     }
 
     @Test
-    void aLostMarker_isPublishedAgain_andOnlyAKnownAddressIsRemembered() throws InterruptedException {
+    void aLostMarker_isPublishedAgain() throws InterruptedException {
         LeaderElection a = join("a");
         expect("a elected");
         String marker = markerOf(a, "a");
@@ -185,13 +185,11 @@ class StandingElectionTest {
         time.advance(UNTIL_RENEWED);
         Patiently.await("the marker", PATIENCE, () -> isLocked(marker));
         assertThat(address()).hasValue("a");
-        store.forget(marker);
-        assertThat(address()).as("without listing the locks").hasValue("a");
         assertThat(calls).isEmpty();
     }
 
     @Test
-    void concurrentReadersOfTheAddress_shareOneListing() throws Exception {
+    void readersOfTheAddress_shareOneListing() throws Exception {
         join("a");
         expect("a elected");
         AtomicInteger listings = new AtomicInteger();
@@ -220,6 +218,8 @@ class StandingElectionTest {
             for (FutureTask<Optional<String>> lookup : lookups) {
                 assertThat(lookup.get()).hasValue("a");
             }
+            assertThat(LeaderElection.leaderOf(reader, "jobs").orElseThrow().address())
+                    .hasValue("a");
             assertThat(listings).hasValue(1);
         }
     }

@@ -20,6 +20,7 @@ import io.coordkit.lock.memory.MemoryLocks;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordEvent.LockNotAcquired;
 import io.coordkit.observe.CoordObserver;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.time.ManualScheduler;
 import java.time.Duration;
 import java.util.List;
@@ -50,8 +51,8 @@ class WaiterBurstTest {
 
     @AfterEach
     void close() {
-        client.close();
-        other.close();
+        Patiently.closeWithoutWaiting(client);
+        Patiently.closeWithoutWaiting(other);
     }
 
     private void noteRefusal(CoordEvent event) {
@@ -196,6 +197,8 @@ class WaiterBurstTest {
     @Test
     void closedClient_releasesItsLease_andTheRequestBehindIt() throws Exception {
         List<CompletableFuture<Hold>> all = queued(3);
+        Hold held = now(all.get(0));
+        held.onLost(held::close);
         client.close();
         assertThatThrownBy(() -> now(all.get(2))).hasMessageContaining("closed");
         assertThat(other.mutex("job").tryAcquire()).isPresent();
@@ -233,7 +236,7 @@ class WaiterBurstTest {
         Settings settings = new Settings("", Map.of("leased-requests", "3"));
         try (LockClient holder = Locks.open("memory:leased-requests");
                 LockClient limited = Locks.open("memory:leased-requests", settings, CoordObserver.NONE)) {
-            now(holder.mutex("job").acquireAsync(WAIT));
+            holder.mutex("job").acquire(WAIT);
             waiters(10, limited.mutex("job").withLease(WAIT));
 
             assertThat(holder.admin().inspect("job").orElseThrow().waiters()).isEqualTo(3);

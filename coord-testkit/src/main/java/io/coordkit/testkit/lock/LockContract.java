@@ -18,6 +18,7 @@ import io.coordkit.lock.Mutex;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.testkit.Conformance;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TooLate;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -180,7 +181,11 @@ abstract class LockContract {
     @AfterEach
     void closeAll() throws Exception {
         for (AutoCloseable each : opened) {
-            each.close();
+            if (each instanceof LockClient client) {
+                Patiently.closeWithoutWaiting(client);
+            } else {
+                each.close();
+            }
         }
     }
 

@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
+import io.coordkit.lock.LockGuarantee;
 import io.coordkit.lock.LockLostException;
 import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.lock.Mutex;
@@ -15,17 +16,19 @@ import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.Rule;
 import io.coordkit.testkit.TooLate;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 
 /** Tests what happens to locks when their client closes or their store is down. Part of {@link LockBackendContract}. */
 abstract class OutageRules extends AnswerRules {
     @Rule
-    void L17_closingAClientReleasesItsLocks_andEndsItsWaits() throws Exception {
+    void L17_closingAClientReleasesTheLocksOfTheClosingThread_andEndsItsWaits() throws Exception {
         LockClient closing = client(LONG_TTL);
         Mutex other = client(LONG_TTL).mutex(name);
         Hold held = closing.mutex(name).acquire(patience());
@@ -39,6 +42,38 @@ abstract class OutageRules extends AnswerRules {
                 .hasCauseInstanceOf(IllegalStateException.class);
         other.acquire(patience()).close();
         assertThatThrownBy(() -> closing.mutex(name).tryAcquire()).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Rule
+    void L17_aLockWhoseHolderStillWorks_outlastsItsClient_untilItExpires() throws Exception {
+        Duration ttl = shortTtl().multipliedBy(2);
+        LockClient closing = client(ttl);
+        LockClient other = client(LONG_TTL);
+        List<Function<LockClient, Mutex>> kinds = new ArrayList<>(List.of(locks -> locks.mutex(name)));
+        if (closing.guarantees().promised().containsKey(LockGuarantee.READ_WRITE)) {
+            kinds.add(locks -> locks.readWrite(name).write());
+        }
+        List<Hold> holds = new ArrayList<>();
+        answer(inThread(() -> {
+            for (Function<LockClient, Mutex> kind : kinds) {
+                holds.add(kind.apply(closing).acquire(patience()));
+            }
+        }));
+        List<CompletableFuture<Duration>> margins = new ArrayList<>();
+        for (int i = 0; i < kinds.size(); i++) {
+            long promisedUntil = System.nanoTime() + holds.get(i).remaining().toNanos();
+            margins.add(kinds.get(i).apply(other).acquireAsync(LONG_WAIT).thenApply(next -> {
+                next.close();
+                return ofNanos(System.nanoTime() - promisedUntil);
+            }));
+        }
+        Patiently.closeWithoutWaiting(closing);
+        for (int i = 0; i < kinds.size(); i++) {
+            assertThatThrownBy(holds.get(i)::check).isInstanceOf(LockLostException.class);
+            assertThat(answer(margins.get(i)))
+                    .as("from the end of %s to the next holder", holds.get(i))
+                    .isPositive();
+        }
     }
 
     @Rule

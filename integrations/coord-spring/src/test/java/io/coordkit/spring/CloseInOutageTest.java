@@ -70,6 +70,7 @@ class CloseInOutageTest {
                 List<Hold> holds = List.of(
                         kit.locks().mutex("kit").acquire(IN_TIME),
                         context.getBean(LockClient.class).mutex("starter").acquire(IN_TIME));
+                holds.forEach(hold -> hold.onLost(hold::close));
                 network.cut();
 
                 assertThat(CompletableFuture.allOf(close("kit", kit::close), close("starter", context::close)))

@@ -1,7 +1,9 @@
 package io.coordkit.spring
 
 import io.coordkit.lock.Hold
+import io.coordkit.lock.LockClient
 import io.coordkit.lock.LockLostException
+import io.coordkit.testkit.Patiently
 import java.util.concurrent.Executors
 import kotlinx.coroutines.CompletableDeferred
 import kotlinx.coroutines.CoroutineName
@@ -117,6 +119,33 @@ class LockedCoroutinesTest {
         }
         assertThat(failure.exceptionOrNull()).isInstanceOf(LockLostException::class.java)
         cancelled.await()
+    }
+
+    @Test
+    fun closedClient_keepsTheLockUntilTheCoroutineHasEnded() = test {
+        LockedApplication(listOf(), Accounts::class.java).use { closing ->
+            val cleaned = CompletableDeferred<Unit>()
+            val started = CompletableDeferred<Hold>()
+            val caller = async {
+                runCatching {
+                    closing.bean(Accounts::class.java).pay("closed", null) { hold ->
+                        try {
+                            yield()
+                            started.complete(hold)
+                            awaitCancellation()
+                        } finally {
+                            withContext(NonCancellable) { cleaned.await() }
+                        }
+                    }
+                }
+            }
+            val hold = started.await()
+            Patiently.closeWithoutWaiting(closing.bean(LockClient::class.java))
+            assertThat(caller.await().exceptionOrNull()).isInstanceOf(LockLostException::class.java)
+            val whileCleaning = runCatching { hold.check() }.exceptionOrNull()
+            cleaned.complete(Unit)
+            assertThat(whileCleaning).describedAs("lost, but still open").isInstanceOf(LockLostException::class.java)
+        }
     }
 
     @Test

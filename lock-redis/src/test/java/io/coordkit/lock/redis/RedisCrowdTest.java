@@ -102,7 +102,7 @@ class RedisCrowdTest {
             List<CompletableFuture<?>> asked = new ArrayList<>();
             for (int j = i; j < Math.min(to, i + AT_ONCE); j++) {
                 CompletableFuture<Hold> holding = client.mutex("crowd:" + j).acquireAsync(MAX_WAIT);
-                asked.add(holding);
+                asked.add(holding.thenAccept(hold -> hold.onLost(hold::close)));
             }
             all(asked);
         }

@@ -94,6 +94,7 @@ abstract class RedisFailoverCases {
             assertThat(waiting.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS).isHeld())
                     .isTrue();
             assertThat(has(next, "kept")).as("the lock is stored").isTrue();
+            waiting.join().close();
         }
     }
 
@@ -157,6 +158,7 @@ abstract class RedisFailoverCases {
                 held.check();
                 held = handOver(handOver(held, shared, primary), byUri, primary);
             }
+            held.close();
         }
     }
 

@@ -70,6 +70,7 @@ class RedisPasswordFileTest {
             held.close();
             assertThat(waiting.get(MAX_WAIT.toSeconds(), TimeUnit.SECONDS).token())
                     .isGreaterThan(held.token());
+            waiting.join().close();
         }
     }
 

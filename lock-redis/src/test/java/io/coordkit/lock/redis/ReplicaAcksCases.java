@@ -155,6 +155,7 @@ abstract class ReplicaAcksCases {
         resumeReplica();
         Hold hold = get(waiting);
         assertThat(replica.command("GET", RedisKeys.of("b").lock())).endsWith(" " + (hold.token() >> 10));
+        hold.close();
     }
 
     @Test

@@ -135,6 +135,7 @@ class NotifyingReleaseTest {
                 Patiently.await("the client waits", MAX_WAIT, () -> database.waiters("a") == 1);
                 held.close();
                 assertThat(next).succeedsWithin(MAX_WAIT.dividedBy(4)); // half of the TTL
+                next.join().close();
             }
             try (LockBackend backend = watched(pool);
                     LockClient operator = SqlLocks.using(pool)) {

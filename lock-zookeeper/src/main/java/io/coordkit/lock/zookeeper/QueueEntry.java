@@ -11,6 +11,7 @@ import io.coordkit.lock.zookeeper.QueueNode.Node;
 import io.coordkit.lock.zookeeper.ZooKeeperCalls.LeaderSync;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.curator.framework.api.CuratorEvent;
@@ -42,6 +43,7 @@ class QueueEntry {
     private final long begunAt;
 
     private volatile boolean behindOthers;
+    private volatile boolean granted;
 
     private boolean withdrawn;
     private CompletableFuture<?> writes = CompletableFuture.completedFuture(null);
@@ -166,6 +168,7 @@ class QueueEntry {
         if (!keepFor(ttl)) {
             throw new IllegalStateException("this lock request was abandoned");
         }
+        granted = true;
         return new Answer.Granted(grant, backend.session().validFor(ttl, age));
     }
 
@@ -244,6 +247,27 @@ class QueueEntry {
                 node.queue(),
                 LogText.duration(ttl));
         startRemoval();
+    }
+
+    /** Returns how long this entry keeps its lock without a renewal. Zero if it does not hold the lock. */
+    Duration heldFor() {
+        long left = keptUntil() - backend.timer().nanoTime();
+        return Duration.ofNanos(granted && !isWithdrawn() ? Math.max(0, left) : 0);
+    }
+
+    /**
+     * Makes a held lock independent of the session for the rest of its TTL, by giving it a lease. The entry is withdrawn
+     * if that succeeds.
+     */
+    CompletableFuture<?> outliveSession() {
+        Node own = Objects.requireNonNull(node.known());
+        return new LeasedNode(backend.calls(), node.queue(), own.name())
+                .keepFor(heldFor())
+                .thenAccept(renewal -> {
+                    if (renewal instanceof Renewal.Extended) {
+                        var unused = withdraw(); // its node is replaced
+                    }
+                });
     }
 
     // ---- withdrawal -------------------------------------------------------------------------------------------------

@@ -39,6 +39,12 @@ final class ReadWriteEntry extends QueueEntry {
         return ZooKeeperPaths.predecessor(own, inTheWay);
     }
 
+    /** Does nothing, because the name of a node with a lease cannot tell a writer from a reader. */
+    @Override
+    CompletableFuture<?> outliveSession() {
+        return CompletableFuture.completedFuture(null);
+    }
+
     @Override
     CompletableFuture<Long> grant(Node own) {
         if (access == Access.WRITE && !written) {

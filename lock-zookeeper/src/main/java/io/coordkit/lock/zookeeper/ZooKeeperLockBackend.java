@@ -3,6 +3,7 @@ package io.coordkit.lock.zookeeper;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.internal.concurrent.CallTimeouts;
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.logging.Causes;
 import io.coordkit.lock.LockGuarantee;
@@ -23,6 +24,7 @@ import io.coordkit.zookeeper.internal.ZooKeeperAddress;
 import io.coordkit.zookeeper.internal.ZooKeeperConnection;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -247,8 +249,9 @@ final class ZooKeeperLockBackend implements LockBackend {
     }
 
     /**
-     * Deletes all nodes of this backend. ZooKeeper would keep them if the caller's Curator client keeps the session
-     * open.
+     * Deletes the nodes of this backend, which ZooKeeper would keep if the caller's Curator client keeps the session open.
+     * A lock that is still held must last for its TTL. So it gets a lease. Failing that, its node and the session stay
+     * until then.
      */
     @Override
     public void close() {
@@ -256,6 +259,29 @@ final class ZooKeeperLockBackend implements LockBackend {
         curator.getConnectionStateListenable().removeListener(wakeups);
         removals.leaveTimer();
         timer.close();
+        List<CompletableFuture<?>> leases = new ArrayList<>();
+        for (QueueEntry entry : entries) {
+            if (entry.heldFor().isZero()) {
+                var unused = entry.withdraw();
+            } else {
+                leases.add(entry.outliveSession());
+            }
+        }
+        var unused = withTimeout(CompletableFuture.allOf(leases.toArray(CompletableFuture<?>[]::new)))
+                .exceptionally(failure -> null)
+                .join();
+        Duration held = entries.stream()
+                .map(QueueEntry::heldFor)
+                .max(Comparator.naturalOrder())
+                .orElse(Duration.ZERO);
+        if (held.isZero()) {
+            endSession();
+        } else {
+            SharedTimer.after(held, () -> background.execute(this::endSession));
+        }
+    }
+
+    private void endSession() {
         for (QueueEntry entry : entries) {
             var unused = entry.withdraw();
         }

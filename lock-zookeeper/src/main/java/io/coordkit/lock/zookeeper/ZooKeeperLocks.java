@@ -33,6 +33,9 @@ import org.apache.curator.framework.CuratorFramework;
  *       the era, a number in the configuration of your fences. With a higher era, fences accept lower tokens
  *   <li>A lease ends by the wall clock of ZooKeeper's leader. If that clock is set forward, or the next leader's clock
  *       is ahead, running leases end earlier by the difference, and their holders are not told
+ *   <li>If a lock client is closed while the holder of a read-write lock still works, that lock needs the session for
+ *       the rest of its TTL. A connection from {@code connect} stays open that long. If you close your own Curator
+ *       client earlier, ZooKeeper frees the lock. A mutex gets a lease instead, and so outlives the session
  *   <li>Threads of different processes do not get the lock in the order of their requests, unless
  *       {@link LockOptions#fair} is set. Without it, a process queues only once for all its waiters, and hands the lock
  *       over among them first. With it, each waiter queues for itself

@@ -56,6 +56,18 @@ class ZooKeeperLocksTest {
     }
 
     @Test
+    void mutexWhoseHolderStillWorks_outlivesTheCallersCurator() throws Exception {
+        try (CuratorFramework own = Nodes.curator(server.address(), ofSeconds(60))) {
+            LockClient locks = ZooKeeperLocks.using(own);
+            locks.mutex("working").acquire(MAX_WAIT).reenter();
+            Patiently.closeWithoutWaiting(locks);
+        }
+        try (LockClient other = ZooKeeperLocks.using(admin)) {
+            assertThat(other.mutex("working").tryAcquire()).isEmpty();
+        }
+    }
+
+    @Test
     void callersCurator_isUsedAndLeftOpenWithoutNodes() throws Exception {
         LockClient locks = ZooKeeperLocks.using(admin);
         locks.mutex("mine").acquire(MAX_WAIT);

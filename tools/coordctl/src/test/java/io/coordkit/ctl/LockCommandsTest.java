@@ -233,6 +233,7 @@ class LockCommandsTest {
                 assertThat(keys.size()).isEqualTo(count);
                 System.out.println(kind + ": the first of " + count + " locks after " + Duration.ofNanos(first)
                         + ", all after " + Duration.ofNanos(System.nanoTime() - began));
+                asked.forEach(hold -> hold.join().close());
             }
         }
     }

@@ -88,7 +88,7 @@ final class ClientMutex implements Mutex, AsyncAttempt {
         try {
             limit.enforce(lock);
             Optional<Hold> hold = waiter.result().get();
-            hold.ifPresent(waiter.driver()::receivedByThisThread);
+            hold.ifPresent(HoldMarks::receivedByThisThread);
             return hold;
         } catch (InterruptedException e) {
             LockDriver.update(waiter, state -> state.withdraw(waiter, "interrupted"));

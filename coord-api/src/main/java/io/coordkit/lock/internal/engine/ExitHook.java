@@ -5,10 +5,12 @@ import io.coordkit.internal.concurrent.Uninterruptibly;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.LockClient;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -27,12 +29,26 @@ final class ExitHook {
     private final Thread thread;
     private volatile boolean begun;
 
-    /** @param releases returns a future that completes when all releases have ended that have begun so far */
-    ExitHook(Threads threads, Supplier<CompletableFuture<?>> releases) {
+    /** @param inUse returns the locks that the client holds, waits for or releases */
+    ExitHook(Threads threads, Supplier<Stream<LockDriver>> inUse) {
         this.thread = threads.create("coordkit-lock-exit", () -> {
             begun = true;
-            await(releases.get());
+            reportHeld(inUse.get());
+            await(LockDriver.releasesOf(inUse.get(), LockRequest::ended));
         });
+    }
+
+    /** This is no warning, because another hook may still wait for the holders. */
+    private static void reportHeld(Stream<LockDriver> locks) {
+        List<LockDriver> held = locks.filter(lock -> lock.compute(state -> state.owned() != null))
+                .toList();
+        if (!held.isEmpty()) {
+            log.info(
+                    "The process begins to exit while it holds {} locks, among them {}. Those that it does not release"
+                            + " stay taken until their TTL or lease is over",
+                    held.size(),
+                    LockDriver.someLabels(held.stream()));
+        }
     }
 
     void register() {

@@ -89,7 +89,9 @@ final class JdkLock implements FencedLock {
     private boolean own(Optional<Hold> acquired) {
         acquired.ifPresent(hold -> {
             Owner me = me();
-            register.put(me, new ThreadEntries(id, (LockHold) hold, register.get(me)));
+            LockHold own = (LockHold) hold;
+            own.bindToThread();
+            register.put(me, new ThreadEntries(id, own, register.get(me)));
             if (id.lease() != null) {
                 hold.onLost(() -> register.mayForget(me));
             }

@@ -130,7 +130,7 @@ public final class JdkMultiLock implements ReentrantMultiLock {
         boolean complete = false;
         try {
             while (entered.size() < locks.size() && entry.enter(locks.get(entered.size()), wait)) {
-                entered.add(locks.get(entered.size()));
+                add(locks.get(entered.size()), entered);
             }
             complete = entered.size() == locks.size()
                     && retakeEnded(entered)
@@ -141,10 +141,16 @@ public final class JdkMultiLock implements ReentrantMultiLock {
         } finally {
             if (complete) {
                 entries.add(1);
+                locks.forEach(lock -> MultiEntries.guardsWork(lock, true));
             } else {
                 var unused = leave(entered); // nobody has relied on these entries
             }
         }
+    }
+
+    private static void add(FencedLock lock, List<FencedLock> entered) {
+        entered.add(lock);
+        MultiEntries.guardsWork(lock, false);
     }
 
     /**
@@ -159,7 +165,7 @@ public final class JdkMultiLock implements ReentrantMultiLock {
                 if (!lock.tryLock()) {
                     return false;
                 }
-                entered.add(lock);
+                add(lock, entered);
             }
         }
         return true;

@@ -4,6 +4,7 @@ import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockAdmin;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockUnreachableException;
+import io.coordkit.lock.internal.AwaitedRelease;
 import java.util.Comparator;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -56,14 +57,17 @@ public final class LeaderMarker implements AutoCloseable {
         return election + "/leader/";
     }
 
-    /** Returns the address of the last leader that has had this grant, if its marker exists. */
-    public static Optional<String> addressOf(LockAdmin admin, String election, long grant) throws InterruptedException {
+    /** A marker in the store, by the name of its lock. */
+    public record Published(String name, String address) {}
+
+    /** Returns the marker of the last leader that has had this grant, if it exists. */
+    public static Optional<Published> find(LockAdmin admin, String election, long grant) throws InterruptedException {
         String prefix = prefixOf(election);
         return admin.list(prefix, LockAdmin.MOST_NAMES).stream()
                 .map(name -> TOKEN_AND_ADDRESS.matcher(name.substring(prefix.length())))
                 .filter(found -> found.matches() && tokenOf(found) >> LockEngine.HAND_OVER_BITS == grant)
                 .max(Comparator.comparingLong(LeaderMarker::tokenOf))
-                .map(found -> found.group(2));
+                .map(found -> new Published(prefix + found.group(), found.group(2)));
     }
 
     private static long tokenOf(Matcher found) {
@@ -78,9 +82,21 @@ public final class LeaderMarker implements AutoCloseable {
         close();
         try {
             marker = locks.mutex(name).tryAcquire().orElse(null);
+            if (marker != null) {
+                HoldMarks.guardsWork(marker, false);
+                marker.onLost(marker::close); // a client that closes then need not wait for the leader's thread
+            }
         } catch (LockUnreachableException | IllegalStateException e) { // the lock client has logged the cause
             log.debug("Election '{}': the address is not published yet", LockArguments.printable(leadership.name()), e);
         }
+    }
+
+    /** Removes the marker. Unless the leadership is lost, waits up to a second until other processes see this. */
+    public void withdraw() {
+        if (marker != null && leadership.isHeld()) {
+            AwaitedRelease.release(marker);
+        }
+        close();
     }
 
     @Override

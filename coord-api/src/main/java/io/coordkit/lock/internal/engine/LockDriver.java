@@ -2,13 +2,13 @@ package io.coordkit.lock.internal.engine;
 
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Runbook;
-import io.coordkit.lock.Hold;
 import io.coordkit.lock.spi.Answer;
 import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordEvent.LockAcquired;
 import io.coordkit.observe.CoordEvent.LockCallFailed;
 import io.coordkit.observe.CoordEvent.LockLost;
+import io.coordkit.observe.CoordEvent.LockReleased;
 import io.coordkit.time.Scheduler.Scheduled;
 import java.time.Duration;
 import java.util.Collections;
@@ -25,7 +25,6 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.slf4j.event.Level;
 
 /**
  * One lock in one client. It changes the {@link LockState} in one transition at a time. Then it carries out the actions
@@ -36,6 +35,7 @@ import org.slf4j.event.Level;
  */
 final class LockDriver implements LockEffects {
     private static final Logger log = LoggerFactory.getLogger(LockDriver.class);
+    private static final int LOGGED_NAMES = 10;
 
     private final LockId id;
     private final LockEngine client;
@@ -49,10 +49,8 @@ final class LockDriver implements LockEffects {
     /** Whether a call of the request that has ended last had failed. */
     private volatile boolean hasFailed;
 
-    private volatile @Nullable Received received;
-
-    /** The last hold that a blocking call has returned, and the thread of that call. Only messages use it. */
-    private record Received(Hold hold, Thread thread) {}
+    /** The last hold that a blocking call has returned. */
+    private volatile @Nullable LockHold received;
 
     LockDriver(LockId id, LockEngine client, LockEntry entry) {
         this.id = id;
@@ -94,16 +92,23 @@ final class LockDriver implements LockEffects {
         return timing;
     }
 
-    void receivedByThisThread(Hold hold) {
-        received = new Received(hold, Thread.currentThread());
+    void received(LockHold hold) {
+        received = hold;
     }
 
     /** Returns whether the current thread has acquired the lock, and that hold is still open. */
     boolean isHeldByThisThread() {
-        Received last = received;
-        return last != null
-                && last.thread().equals(Thread.currentThread())
-                && last.hold().isHeld();
+        LockHold last = received;
+        return last != null && last.belongsTo(Thread.currentThread()) && last.isHeld();
+    }
+
+    /** Calls {@link LockState#shutDown}. An idle holder counts as stopped at once. Idempotent. */
+    void shutDown(Thread closer) {
+        LockHold last = received;
+        update(now -> {
+            now.shutDown();
+            now.stopIf(given -> last != null && last.isIdle(given, closer));
+        });
     }
 
     /** Returns whether the process has begun to exit. */
@@ -118,6 +123,11 @@ final class LockDriver implements LockEffects {
     /** Returns the name for log lines. */
     String label() {
         return id.label();
+    }
+
+    /** Returns as many names as suit one log line. */
+    static List<String> someLabels(Stream<LockDriver> locks) {
+        return locks.limit(LOGGED_NAMES).map(LockDriver::label).toList();
     }
 
     /**
@@ -307,17 +317,27 @@ final class LockDriver implements LockEffects {
 
     @Override
     public void lost(LockOwnership ownership, List<Runnable> listeners, String reason) {
-        log.atLevel(reason.equals(LockState.CLIENT_CLOSED) ? Level.DEBUG : Level.WARN)
-                .log(
-                        "Lock '{}' with token {} was lost after {}: {}. Its holder must stop. Resources that check the"
-                                + " token refuse its writes",
-                        label(),
-                        ownership.token(),
-                        LogText.duration(client.timing.since(ownership.since())),
-                        reason);
+        boolean closes = reason.equals(LockState.CLIENT_CLOSED);
+        boolean guardsWork = ownership.guardsWork();
+        Duration held = client.timing.since(ownership.since());
+        if (guardsWork && !closes) {
+            log.warn(
+                    "Lock '{}' with token {} was lost after {}: {}. Its holder must stop. Resources that check the"
+                            + " token refuse its writes",
+                    label(),
+                    ownership.token(),
+                    LogText.duration(held),
+                    reason);
+        } else {
+            log.debug("Lock '{}' with token {} was lost: {}", label(), ownership.token(), reason);
+        }
         // In the store, the lock may still belong to this client. It is released there after the onLost actions, or
-        // after one TTL if they take longer. The actions of a lease may rely on the rest of that lease.
-        Runnable release = () -> update(now -> ownership.request().release());
+        // after one TTL if they take longer. The actions of a lease may rely on the rest of that lease. A client that
+        // closes also waits until the holder has stopped.
+        CompletableFuture<Void> stopped = closes ? ownership.stopped() : CompletableFuture.completedFuture(null);
+        Runnable release = () -> {
+            var unused = stopped.thenRun(() -> update(now -> ownership.request().release()));
+        };
         if (listeners.isEmpty()) {
             release.run();
         } else {
@@ -330,7 +350,10 @@ final class LockDriver implements LockEffects {
                 release.run();
             });
         }
-        observe(new LockLost(id.name(), ownership.token(), reason));
+        observe(
+                guardsWork
+                        ? new LockLost(id.name(), ownership.token(), reason)
+                        : new LockReleased(id.name(), ownership.token(), held));
     }
 
     @Override

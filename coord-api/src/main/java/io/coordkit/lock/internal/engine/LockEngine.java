@@ -1,9 +1,6 @@
 package io.coordkit.lock.internal.engine;
 
-import io.coordkit.internal.concurrent.BoundedClose;
 import io.coordkit.internal.concurrent.Threads;
-import io.coordkit.internal.concurrent.Uninterruptibly;
-import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockException;
 import io.coordkit.lock.LockOptions;
@@ -12,18 +9,11 @@ import io.coordkit.lock.Mutex;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.observe.CoordEvent.LockRequested;
 import io.coordkit.observe.CoordObserver;
-import java.time.Duration;
-import java.util.ArrayList;
-import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The locks of one {@link LockClient}. It has one {@link LockEntry} for each lock in use, and one
@@ -32,15 +22,6 @@ import org.slf4j.LoggerFactory;
 public final class LockEngine {
     /** The low bits of a fencing token, which count the hand-overs within one client. */
     public static final int HAND_OVER_BITS = 10;
-
-    private static final Logger log = LoggerFactory.getLogger(LockClient.class);
-    private static final Duration CLOSE_WAIT = Duration.ofSeconds(5);
-    private static final int LOGGED_NAMES = 10;
-    /**
-     * The time that is always left for closing the backend, even if the releases have taken the whole
-     * {@link #CLOSE_WAIT}.
-     */
-    private static final Duration MIN_CLOSE_WAIT = Duration.ofMillis(500);
 
     final LockBackend backend;
     final LockOptions options;
@@ -71,7 +52,7 @@ public final class LockEngine {
         this.observer = runtime.observer().forBackend(backend.name());
         this.timing = new LockTiming(runtime.scheduler(), options.ttl());
         this.watchdog = new RenewalWatchdog(this);
-        this.exit = new ExitHook(threads, () -> LockDriver.releasesOf(inUse(), LockRequest::ended));
+        this.exit = new ExitHook(threads, this::inUse);
         exit.register();
     }
 
@@ -122,7 +103,7 @@ public final class LockEngine {
         entries.remove(key, retired);
     }
 
-    private Stream<LockDriver> inUse() {
+    Stream<LockDriver> inUse() {
         return entries.values().stream().flatMap(entry -> entry.drivers().stream());
     }
 
@@ -139,51 +120,14 @@ public final class LockEngine {
             return;
         }
         closed = true;
-        // All waits must end first. Otherwise a lock that is released below could be handed over to a waiter.
-        inUse().forEach(lock -> lock.update(LockState::endWaits));
-        List<String> held = inUse().filter(lock -> lock.compute(state -> state.owned() != null))
-                .map(LockDriver::label)
-                .toList();
-        if (!held.isEmpty()) {
-            log.warn(
-                    "Lock client was closed while it held {} locks, among them {}. They are released, and their"
-                            + " holders are told of the loss. Close the holds before the client",
-                    held.size(),
-                    held.subList(0, Math.min(held.size(), LOGGED_NAMES)));
-        }
-        List<CompletableFuture<Void>> completions = new ArrayList<>();
-        inUse().forEach(lock -> {
-            lock.update(LockState::shutDown);
-            completions.add(lock.ended());
-        });
-        Duration wait = options.ttl().compareTo(CLOSE_WAIT) < 0 ? options.ttl() : CLOSE_WAIT;
-        long closingSince = System.nanoTime();
+        ClientShutdown shutdown = new ClientShutdown(this);
         try {
-            // An interrupt does not end this wait, because locks that are not released stay taken for their TTL.
-            var unused = Uninterruptibly.get(
-                    CompletableFuture.allOf(completions.toArray(CompletableFuture<?>[]::new)), wait);
-        } catch (ExecutionException e) {
-            throw new IllegalStateException("A lock failed to shut down", e);
-        } catch (TimeoutException e) {
-            log.warn(
-                    "Lock client was closed, but the store did not acknowledge every release within {}. {} locks stay"
-                            + " taken until their TTL of {} has passed, among them {}",
-                    LogText.duration(wait),
-                    inUse().count(),
-                    LogText.duration(options.ttl()),
-                    inUse().limit(LOGGED_NAMES).map(LockDriver::label).toList());
+            shutdown.endLocks();
         } finally {
             warnedAtClose.set(true);
             exit.unregister();
             runtime.close();
-            Duration left = wait.minusNanos(System.nanoTime() - closingSince);
-            String name = backend.name();
-            if (!BoundedClose.run(
-                    threads, name, left.compareTo(MIN_CLOSE_WAIT) < 0 ? MIN_CLOSE_WAIT : left, backend::close)) {
-                log.warn(
-                        "Lock client was closed, but {} does not answer. Its connection is closed in the background",
-                        name);
-            }
+            shutdown.closeBackend(threads);
         }
     }
 }

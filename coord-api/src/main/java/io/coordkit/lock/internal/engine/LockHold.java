@@ -26,6 +26,10 @@ final class LockHold implements Hold, AwaitedRelease {
     private final LockDriver lock;
     private final LockOwnership ownership;
     private final AtomicBoolean closed = new AtomicBoolean();
+    /** The thread to which a blocking call has returned this hold. */
+    private volatile @Nullable Thread thread;
+
+    private volatile boolean boundToThread;
 
     LockHold(LockDriver lock, LockOwnership ownership) {
         this.lock = lock;
@@ -118,6 +122,37 @@ final class LockHold implements Hold, AwaitedRelease {
         return extension.start(this);
     }
 
+    void receivedByThisThread() {
+        thread = Thread.currentThread();
+        lock.received(this);
+    }
+
+    /** Notes that only the receiving thread can close this hold, as with a reentrant lock. */
+    void bindToThread() {
+        boundToThread = true;
+    }
+
+    boolean belongsTo(Thread other) {
+        return other.equals(thread);
+    }
+
+    /**
+     * Returns whether this is the only open hold of that ownership, and its thread does not work under it: the thread
+     * closes the client, or has ended. Call this method within a transition.
+     */
+    boolean isIdle(LockOwnership given, Thread closer) {
+        Thread own = thread;
+        return given == ownership
+                && !closed.get()
+                && ownership.openHolds() == 1
+                && own != null
+                && (own.equals(closer) || (boundToThread && !own.isAlive()));
+    }
+
+    void guardsWork(boolean guards) {
+        ownership.guardsWork(guards);
+    }
+
     void forbidHandOver() {
         lock.update(state -> ownership.request().forbidHandOver());
     }
@@ -177,7 +212,9 @@ final class LockHold implements Hold, AwaitedRelease {
             if (released().get(wait.toNanos(), TimeUnit.NANOSECONDS)) {
                 return;
             }
-            outcome = ". The lock has expired there by now";
+            outcome = LockState.CLIENT_CLOSED.equals(ownership.lossReason())
+                    ? " before the lock client was closed. The lock stays taken until it expires"
+                    : ". The lock has expired there by now";
         } catch (ExecutionException | TimeoutException e) {
             outcome = " within " + LogText.duration(wait)
                     + ". The lock may stay taken until the store answers, or until it expires";

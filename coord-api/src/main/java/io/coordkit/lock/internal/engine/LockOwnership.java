@@ -2,6 +2,7 @@ package io.coordkit.lock.internal.engine;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,9 +15,11 @@ final class LockOwnership {
     private final long token;
     private final long since;
     private final List<Listener> onLost = new ArrayList<>(0);
+    private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     private int openHolds = 1;
     private boolean handedOver;
     private volatile @Nullable String lossReason;
+    private volatile boolean guardsWork = true;
 
     private record Listener(LockHold hold, Runnable action) {}
 
@@ -43,6 +46,24 @@ final class LockOwnership {
     @Nullable
     String lossReason() {
         return lossReason;
+    }
+
+    /** See {@link HoldMarks#guardsWork}. */
+    boolean guardsWork() {
+        return guardsWork;
+    }
+
+    void guardsWork(boolean guards) {
+        guardsWork = guards;
+    }
+
+    /** After a loss, completes when the holder certainly does not work any more. */
+    CompletableFuture<Void> stopped() {
+        return stopped;
+    }
+
+    int openHolds() {
+        return openHolds;
     }
 
     /** Adds a hold. Returns false if the lock was lost, or if all its holds are closed. */

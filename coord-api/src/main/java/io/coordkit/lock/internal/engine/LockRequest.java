@@ -266,6 +266,13 @@ final class LockRequest {
         }
     }
 
+    /** Ends this request without a release. The store keeps the lock until its TTL or lease is over. */
+    void leaveToExpire() {
+        cancelTimer();
+        phase = Phase.ENDED;
+        effects.add(to -> ended.complete(false));
+    }
+
     boolean isReleasing() {
         return phase == Phase.RELEASING;
     }

@@ -10,7 +10,9 @@ import io.coordkit.observe.CoordEvent.LockReleased;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
@@ -61,6 +63,9 @@ final class LockState {
     private @Nullable LockRequest next;
 
     private @Nullable LockOwnership holding;
+
+    /** A holder that was told that the client closes, and may still work. Its lock stays taken in the store. */
+    private @Nullable LockOwnership stopping;
 
     /** A request that must end in the store before the next one is sent. */
     private @Nullable LockRequest releasing;
@@ -320,7 +325,11 @@ final class LockState {
      * Handles the closing of a hold. If it was the last one, the lock is handed over to the next caller or released.
      */
     void close(LockOwnership closed, LockHold hold) {
-        if (!closed.leave(hold) || holding != closed) {
+        if (!closed.leave(hold)) {
+            return;
+        }
+        if (holding != closed) {
+            stopIf(given -> given == closed);
             return;
         }
         holding = null;
@@ -481,9 +490,38 @@ final class LockState {
         }
     }
 
-    /** Ends all waits, tells the holder that the lock is lost, and releases the lock, because the client closes. */
+    /** Ends all waits, and tells the holder that the lock is lost, because the client closes. */
     void shutDown() {
         endWaits();
+        if (holding != null) {
+            stopping = holding;
+        }
         lose(CLIENT_CLOSED, true);
+    }
+
+    /** After {@link #shutDown}, allows the release of the lock if the condition shows that its holder has stopped. */
+    void stopIf(Predicate<LockOwnership> hasStopped) {
+        LockOwnership given = stopping;
+        if (given != null && hasStopped.test(given)) {
+            stopping = null;
+            effects.add(to -> given.stopped().complete(null));
+        }
+    }
+
+    /** After {@link #shutDown}, completes when no holder may work any more. */
+    CompletableFuture<Void> holderStopped() {
+        return stopping == null ? CompletableFuture.completedFuture(null) : stopping.stopped();
+    }
+
+    /** Gives up the release of a lock whose holder has not stopped. Returns whether there is such a lock. */
+    boolean leaveToExpire() {
+        if (stopping == null) {
+            return false;
+        }
+        stopping.request().leaveToExpire();
+        stopping = null;
+        releasing = null;
+        advance();
+        return true;
     }
 }

@@ -28,6 +28,14 @@ final class MultiEntries {
         }
     }
 
+    /** Calls {@link HoldMarks#guardsWork} for a lock that was just entered, unless outer code holds it too. */
+    static void guardsWork(FencedLock lock, boolean guards) {
+        ThreadEntries entries = entriesOf(lock);
+        if (entries != null && entries.count(LockId.Kind.WRITE) == 1) {
+            HoldMarks.guardsWork(entries.hold(), guards);
+        }
+    }
+
     /** If one of the entries is lost, forgets all of them, and returns their lock once for each. */
     List<FencedLock> takeIfLost() {
         if (locks.stream().noneMatch(this::isLost)) {

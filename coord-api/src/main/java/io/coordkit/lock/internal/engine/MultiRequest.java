@@ -92,6 +92,7 @@ public final class MultiRequest<T> {
                 }
             }
             reentered.values().forEach(Hold::close);
+            holds.forEach(hold -> HoldMarks.guardsWork(hold, true));
             if (!result.complete(combine.apply(holds))) {
                 closeHolds();
             }
@@ -140,6 +141,7 @@ public final class MultiRequest<T> {
             boolean fromStore = !reentered.containsKey(nextName());
             holds.add(answered.join());
             if (fromStore) {
+                HoldMarks.guardsWork(answered.join(), false);
                 wait.answered();
             }
         }
@@ -148,6 +150,7 @@ public final class MultiRequest<T> {
     private void replaceLost(CompletableFuture<Hold> answered) {
         try {
             holds.set(retaken, answered.join()).close();
+            HoldMarks.guardsWork(answered.join(), false);
         } catch (CompletionException e) {
             if (!(e.getCause() instanceof LockException)) {
                 throw e;

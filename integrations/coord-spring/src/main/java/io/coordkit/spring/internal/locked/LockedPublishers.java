@@ -101,7 +101,7 @@ record LockedPublishers(LockRequests requests, ThreadHolds holds, BeanFactory be
         private Flux<Object> work(AsyncHold work) {
             Sinks.One<Boolean> lost = Sinks.one();
             work.hold().onLost(() -> lost.tryEmitValue(true));
-            Mono<Object> released = Mono.fromFuture(work::release);
+            Mono<Object> released = Mono.fromFuture(() -> release(work));
             Flux<Object> locked = Mono.fromCallable(() -> work.begin(holds))
                     .<Object>flatMapMany(toPublisher)
                     .takeUntilOther(lost.asMono())
@@ -118,6 +118,17 @@ record LockedPublishers(LockRequests requests, ThreadHolds holds, BeanFactory be
                     started.complete(work);
                 }
             });
+        }
+
+        /** A loss only cancels the work. If the client closes, the lock must stay taken until that work has ended. */
+        private CompletableFuture<Void> release(AsyncHold work) {
+            if (work.hold().isHeld()) {
+                return work.release();
+            }
+            var unused = started.thenRun(() -> afterCancelledWork.accept(() -> {
+                var unusedRelease = work.release();
+            }));
+            return CompletableFuture.completedFuture(null);
         }
 
         private Map<Key, Hold> entriesOf(Hold hold) {
