@@ -1,5 +1,6 @@
 package io.coordkit.id.snowflake;
 
+import io.coordkit.ConfigurationException;
 import io.coordkit.id.WorkerWindow;
 import java.lang.ref.WeakReference;
 import java.time.Instant;
@@ -9,9 +10,8 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.LongSupplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Keeps the last used time and sequence number for each fixed worker ID in this process. Generators with the same
@@ -26,7 +26,6 @@ import org.slf4j.LoggerFactory;
  * If a second class loader loads this class, IDs can repeat as if there were two processes. Thread-safe.
  */
 final class FixedWorkerPositions {
-    private static final Logger log = LoggerFactory.getLogger(FixedWorkerPositions.class);
     private static final int FIRST_SWEEP = 1_000;
 
     static final FixedWorkerPositions OF_THIS_PROCESS = new FixedWorkerPositions();
@@ -51,13 +50,16 @@ final class FixedWorkerPositions {
     /**
      * Shows whether positions are in use. All generators that use the positions refer to this object. When it has been
      * garbage-collected, the positions can be removed.
+     *
+     * @param open the number of these generators that are not closed
      */
-    record Handle(IdPositions positions) {}
+    record Handle(IdPositions positions, AtomicInteger open) {}
 
     /**
      * Returns the positions of a worker ID, and creates them if they do not exist.
      *
      * @param window the times that new positions may use
+     * @throws ConfigurationException if an open generator uses this worker ID with another layout or epoch
      */
     synchronized Handle positionsOf(
             String tag,
@@ -68,23 +70,16 @@ final class FixedWorkerPositions {
             LongSupplier ticker) {
         FixedNumber number = new FixedNumber(tag, worker, clock);
         List<Entry> known = entries.getOrDefault(number, List.of());
+        known.forEach(entry -> refuseIfOpenWithOtherIds(entry, number, options));
         for (Entry entry : known) {
             if (entry.hasSameIds(options)) {
                 Handle handle = entry.handle.get();
-                return handle == null ? register(number, entry.options, entry.positions) : handle;
+                if (handle == null) {
+                    return register(number, entry.options, entry.positions);
+                }
+                handle.open.incrementAndGet();
+                return handle;
             }
-        }
-        if (!known.isEmpty()) {
-            SnowflakeOptions other = known.get(0).options;
-            log.warn(
-                    "Ids '{}': in this process, worker number {} is used with layout {} and epoch {}, and also with"
-                            + " layout {} and epoch {}. So ids can repeat. Use one layout and one epoch per tag",
-                    tag,
-                    worker,
-                    options.layout(),
-                    options.epoch(),
-                    other.layout(),
-                    other.epoch());
         }
         if (entries.size() >= sweepAt) {
             sweep();
@@ -94,8 +89,18 @@ final class FixedWorkerPositions {
         return register(number, options, new IdPositions(first, options, ticker, clock, before));
     }
 
+    private static void refuseIfOpenWithOtherIds(Entry other, FixedNumber number, SnowflakeOptions options) {
+        Handle handle = other.handle.get();
+        if (handle != null && handle.open.get() > 0 && !other.hasSameIds(options)) {
+            throw new ConfigurationException("Ids '" + number.tag + "': in this process, worker ID " + number.worker
+                    + " is in use with layout " + other.options.layout() + " and epoch " + other.options.epoch()
+                    + ". With layout " + options.layout() + " and epoch " + options.epoch() + ", IDs could repeat. Use"
+                    + " one layout and one epoch for the sequence, or close the other generator first");
+        }
+    }
+
     private Handle register(FixedNumber number, SnowflakeOptions options, IdPositions positions) {
-        Handle handle = new Handle(positions);
+        Handle handle = new Handle(positions, new AtomicInteger(1));
         List<Entry> all = entries.computeIfAbsent(number, any -> new ArrayList<>(1));
         all.removeIf(entry -> entry.positions == positions);
         all.add(new Entry(options, positions, new WeakReference<>(handle)));

@@ -201,6 +201,9 @@ final class WorkerId implements DelayedClaims.LeaseState {
 
     /** Ends all claims of this generator, and returns the latest time in any ID with this worker ID. */
     synchronized Instant close() {
+        if (shared != null && !closed) {
+            shared.open().decrementAndGet();
+        }
         closed = true;
         if (!positions.hasEnded()) {
             lastClaimed = isFixed() ? positions.last() : positions.end();

@@ -1,6 +1,7 @@
 package io.coordkit.id.snowflake;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.id.IdGenerator;
 import io.coordkit.id.WorkerLeases;
@@ -125,14 +126,18 @@ class SharedNumberTest {
     }
 
     @Test
-    void otherLayoutsAndEpochs_haveTheirOwnSequences() {
-        started();
-        SnowflakeIds small = generator(OPTIONS.withLayout(SnowflakeLayout.JAVASCRIPT));
-        SnowflakeIds late = generator(OPTIONS.withEpoch(OPTIONS.epoch().plus(Duration.ofDays(1))));
+    void anotherLayoutOrEpoch_isRejected_untilAllGeneratorsAreClosed() {
+        SnowflakeOptions small = OPTIONS.withLayout(SnowflakeLayout.JAVASCRIPT);
+        SnowflakeOptions late = OPTIONS.withEpoch(OPTIONS.epoch().plus(Duration.ofDays(1)));
+        for (SnowflakeIds open : List.of(started(), generator(OPTIONS))) {
+            assertThatThrownBy(() -> generator(small)).hasMessageContaining("IDs could repeat");
+            assertThatThrownBy(() -> generator(late)).hasMessageContaining("IDs could repeat");
+            open.close();
+        }
+        SnowflakeIds ids = generator(small);
         time.advance(Duration.ofMillis(1));
 
-        assertThat(small.inspect(small.next()).time()).isEqualTo(time.wall);
-        assertThat(late.inspect(late.next()).time()).isEqualTo(time.wall);
+        assertThat(ids.inspect(ids.next()).time()).isEqualTo(time.wall);
     }
 
     @Test
