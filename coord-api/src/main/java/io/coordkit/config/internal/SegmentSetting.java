@@ -38,7 +38,8 @@ public final class SegmentSetting {
     public static final Setting<String> TABLE_KIND = TABLE.text("table", "name")
             .byDefault("id-generator")
             .range("`id-generator`, `leaf-alloc`, `auto-increment`")
-            .help("SQL: the kind of table");
+            .help("SQL: the kind of table. If it is not set, a sequence that has only a row in `leaf_alloc` uses that"
+                    + " row.");
     public static final Setting<Integer> DATABASES = TABLE.number("databases", 1, 1024)
             .help("SQL, required if `store` names several databases: the maximum number of databases that you will"
                     + " ever use. Never change it.");

@@ -1,6 +1,8 @@
 package io.coordkit.id.internal;
 
+import io.coordkit.id.IdRange;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * An allocator that can read its counters without allocating a range.
@@ -11,6 +13,14 @@ public interface CounterSource {
 
     /** Returns one counter for each store that has allocated a range of the tag. */
     List<RangeCounter> counters(String tag);
+
+    /**
+     * Allocates a range, and first raises a counter that is not above {@code last}. Empty if the allocator has no such
+     * operation. A range that was reserved earlier can still be lower, so call {@link UsedIds#allocateAbove}.
+     */
+    default Optional<IdRange> allocateAbove(String tag, long wanted, long last) {
+        return Optional.empty();
+    }
 
     /**
      * Returns n if the ranges have one size, and each of n ascending counters allocates every n-th range. Otherwise

@@ -9,6 +9,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
+import java.util.function.LongSupplier;
 
 /**
  * The IDs of one tag, as operators see them. Only {@link #workers} and {@link #counters} ask a store, and they change
@@ -25,6 +26,9 @@ public interface IdView extends AutoCloseable, HealthSource {
     interface Source {
         /** Returns the view of this generator and its store. It need not be closed. */
         IdView view();
+
+        /** See {@link UsedIds#skip}. */
+        default void continueAbove(LongSupplier last) {}
     }
 
     /** The bits of Snowflake IDs, and the time at which they are used up. */

@@ -20,8 +20,9 @@ import org.slf4j.LoggerFactory;
 
 /**
  * With {@code Coordkit.on}, one line moves the IDs of a tag from the application's database to another store. That
- * store would begin at 1 again. This class rejects such a move from the default table, and warns of one from another
- * table. Call it after the new store has opened.
+ * store would begin at 1 again. This class rejects such a move from the default table, which the application's other
+ * instances probably still use. A row in another kind of table may belong to another application, so the sequence
+ * continues above it. Call it after the new store has opened.
  */
 final class MovedIds {
     private static final Logger log = LoggerFactory.getLogger(MovedIds.class);
@@ -30,7 +31,8 @@ final class MovedIds {
 
     private MovedIds() {}
 
-    static void refuseRepeats(String tag, PartSettings settings) {
+    /** Returns the ID above which the sequence must continue, or 0. */
+    static long lastOnDatabase(String tag, PartSettings settings) {
         Settings ids = settings.of("ids." + tag);
         String store = SegmentSetting.STORE
                 .find(ids)
@@ -38,32 +40,38 @@ final class MovedIds {
                 .orElse(PartSettings.DATABASE);
         if (!SpellingSuggestion.plain(CommonSetting.ID_TYPE.get(ids)).equals(IdView.SEGMENT)
                 || SegmentSetting.FLOOR.find(ids).orElse(store).equals(PartSettings.DATABASE)) {
-            return;
+            return 0;
         }
         Map<String, Long> onDatabase =
                 nextInEachTable(tag, onDatabase(tag, settings), settings.runtime().missingIdTables);
         long before = highest(onDatabase);
         if (before <= 1) {
-            return;
+            return 0;
         }
         long own = next(tag, new PartSettings(settings.service().onlySettings().build()));
         // In a SQL database, a new counter starts above those in the other tables.
         long start =
                 own > 0 ? own : highest(nextInEachTable(tag, settings.service().onlySettings(), new HashSet<>()));
-        if (start >= before) {
-            return;
-        }
+        // The counters of daily numbers are not IDs, and start again tomorrow.
+        long required =
+                SegmentSetting.DAILY_DIGITS.find(ids).isPresent() ? before : onDatabase.getOrDefault(DEFAULT_TABLE, 0L);
         String table = Collections.max(onDatabase.entrySet(), Map.Entry.comparingByValue())
                 .getKey();
-        String problem = "The application's database has given out the ids up to " + (before - 1) + " (table=" + table
-                + "), and "
-                + ids.fullKey("store") + " names a store that is not so far yet. See 'Changing the source of ids' in"
-                + " docs/reference/ids.md";
-        // A row in another kind of table may belong to another application, so it proves nothing.
-        if (start < onDatabase.getOrDefault(DEFAULT_TABLE, 0L)) {
-            throw new ConfigurationException("The ids of '" + tag + "' would repeat. " + problem);
+        if (Math.max(start, 1) < required) {
+            throw new ConfigurationException("The ids of '" + tag + "' would repeat. The application's database has"
+                    + " given out the ids up to " + (before - 1) + " (table=" + table + "), and " + ids.fullKey("store")
+                    + " names a store that is not so far yet. See 'Changing the source of ids' in"
+                    + " docs/reference/ids.md");
         }
-        log.warn("The IDs of '{}' may repeat. {}", tag, problem);
+        if (start < before) {
+            log.warn(
+                    "IDs '{}': the counter continues above {}, the last ID in the application's database (table={}). If"
+                            + " a program still allocates IDs there, stop it",
+                    tag,
+                    before - 1,
+                    table);
+        }
+        return table.equals(DEFAULT_TABLE) ? 0 : before - 1;
     }
 
     private static ServiceBuilder onDatabase(String tag, PartSettings settings) {

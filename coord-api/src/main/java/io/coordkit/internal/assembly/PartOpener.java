@@ -8,6 +8,7 @@ import io.coordkit.config.internal.SpellingSuggestion;
 import io.coordkit.id.IdGenerator;
 import io.coordkit.id.IdGeneratorProvider;
 import io.coordkit.id.IdTags;
+import io.coordkit.id.internal.UsedIds;
 import io.coordkit.internal.classpath.ModuleVersions;
 import io.coordkit.internal.classpath.ServiceFiles;
 import io.coordkit.internal.logging.LogText;
@@ -158,11 +159,16 @@ public record PartOpener(PartSettings settings) {
             if (!(provider instanceof OutsideIds)) {
                 own.refuseUnread();
             }
-            if (mayHaveMoved) {
-                MovedIds.refuseRepeats(key.tag(), settings);
-            }
-            return new Prepared(starter, opened);
+            long last = mayHaveMoved ? MovedIds.lastOnDatabase(key.tag(), settings) : 0;
+            return new Prepared(() -> continuedAbove(last, starter.get()), opened);
         });
+    }
+
+    private static AutoCloseable continuedAbove(long last, AutoCloseable part) {
+        if (part instanceof IdGenerator ids) {
+            UsedIds.skip(ids, () -> last);
+        }
+        return part;
     }
 
     private PartProvider<?> provider(PartKey<?> key) {

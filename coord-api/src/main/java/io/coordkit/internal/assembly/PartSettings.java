@@ -20,15 +20,12 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Gives each component of a service its settings, with the defaults that follow from the rest of the description. */
 public record PartSettings(ServiceDescription service, KitRuntime runtime, PartContext.Purpose purpose) {
     static final String DATABASE = "app:database";
 
     private static final String IDS = "ids.";
-    private static final Logger log = LoggerFactory.getLogger(PartSettings.class);
 
     private static final List<String> PARTS =
             List.of("locks", "ids", "tcc", "two-phase", "outbox", "sagas", "participants");
@@ -98,13 +95,10 @@ public record PartSettings(ServiceDescription service, KitRuntime runtime, PartC
             String tag = IdKeys.tagOf(key, keys);
             String[] words = key.substring(tag.length()).split("\\.", -1);
             if (words.length == 1) {
-                log.warn(
-                        "The setting {} is ignored, because it names no sequence. Each sequence has its own settings,"
-                                + " such as coordkit.ids.order.table",
-                        LogText.excerpt(ids.fullKey(key)));
-            } else if (words.length > 2
-                    && !words[1].equals(SegmentSetting.FLOOR.name())
-                    && !keys.contains(tag + ".type")) {
+                throw new ConfigurationException("The setting " + LogText.excerpt(ids.fullKey(key))
+                        + " names no sequence. Each sequence has its own settings, such as coordkit.ids.order.table");
+            }
+            if (words.length > 2 && !words[1].equals(SegmentSetting.FLOOR.name()) && !keys.contains(tag + ".type")) {
                 throw new ConfigurationException("Unknown setting " + ids.fullKey(key)
                         + ". If the sequence's name has a dot, also set "
                         + ids.fullKey(key.replaceFirst("(\\.floor)?\\.[^.]*$", ".type")));

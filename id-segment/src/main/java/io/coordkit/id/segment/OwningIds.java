@@ -3,7 +3,9 @@ package io.coordkit.id.segment;
 import io.coordkit.id.IdGenerator;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.id.internal.IdViews;
+import io.coordkit.id.internal.UsedIds;
 import java.util.List;
+import java.util.function.LongSupplier;
 
 /** A generator that, when closed, also closes the {@link Segments} that were created only for it. */
 record OwningIds(IdGenerator ids, Segments segments) implements IdGenerator, IdView.Source {
@@ -25,6 +27,11 @@ record OwningIds(IdGenerator ids, Segments segments) implements IdGenerator, IdV
     @Override
     public IdView view() {
         return IdViews.of(List.of(ids)).get(0);
+    }
+
+    @Override
+    public void continueAbove(LongSupplier last) {
+        UsedIds.skip(ids, last);
     }
 
     @Override

@@ -6,6 +6,7 @@ import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.RangeGuarantee;
 import io.coordkit.id.internal.CounterSource;
 import io.coordkit.id.internal.RangeCounter;
+import io.coordkit.id.internal.UsedIds;
 import io.coordkit.internal.logging.Runbook;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordObserver;
@@ -42,6 +43,9 @@ final class RangeFetch {
 
     private int lossesInARow;
 
+    /** See {@link UsedIds}. Any thread may read it, and {@link SegmentSupply} raises it under its lock. */
+    volatile long lastUsed;
+
     /** @param limit the first ID that the generator cannot issue */
     RangeFetch(String tag, RangeAllocator allocator, CoordObserver observer, LongSupplier ticker, long limit) {
         this.tag = tag;
@@ -69,7 +73,7 @@ final class RangeFetch {
         long jump = skipped != null && counterCount == 1 ? skipped.gap() : 0;
 
         long began = ticker.getAsLong();
-        IdRange range = allocator.allocate(tag, jump > 0 ? jump : wanted);
+        IdRange range = UsedIds.allocateAbove(allocator, tag, jump > 0 ? jump : wanted, lastUsed);
         if (counterCount > 0 && !accepts(range, jump > 0, onLoss)) {
             return Optional.empty();
         }

@@ -140,6 +140,12 @@ public final class SegmentIds implements PrefetchedIds {
         return supply.view();
     }
 
+    /** Internal: applications should not call this method. */
+    @Override
+    public void continueAbove(LongSupplier last) {
+        supply.continueAbove(last.getAsLong(), false);
+    }
+
     @Override
     public void close() {
         if (supply.close()) {

@@ -16,6 +16,7 @@ import io.coordkit.id.internal.RangeCounter;
 import io.coordkit.id.internal.SharedStores;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.assembly.PartProvider;
+import io.coordkit.internal.assembly.PartSettings;
 import io.coordkit.internal.concurrent.LazyStoreConnection;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.observe.CoordObserver;
@@ -59,13 +60,24 @@ class SegmentProvider implements IdGeneratorProvider, IdViews.Provider, PartProv
             if (!use.opener().equals(context) && use.store().allocator() instanceof CounterSource source) {
                 source.prepareFurtherSequence();
             }
-            Segments segments =
-                    Segments.on(use.store(), options, new NewSequenceLog(tag, context, observer), use.leave());
+            refuseMisspelt(tag, context, use.store().allocator());
+            Segments segments = Segments.on(use.store(), options, new NewSequenceLog(tag, observer), use.leave());
             opened.push(segments::close);
             Supplier<IdGenerator> ids =
                     () -> digits.map(count -> segments.daily(tag, zone, count)).orElseGet(() -> segments.ids(tag));
             return () -> new OwningIds(explained(tag, ids), segments);
         });
+    }
+
+    /** With {@code Coordkit.on}, any name is a valid sequence. One that has a counter was in use before. */
+    private static void refuseMisspelt(String tag, PartContext context, RangeAllocator allocator) {
+        Optional<String> meant = new PartSettings(context.service()).tagMeantBy(tag);
+        if (meant.isPresent() && RangeCounter.of(allocator, tag).isEmpty()) {
+            throw new ConfigurationException("Ids '" + tag
+                    + "': this new sequence has no settings, and its name is close"
+                    + " to '" + meant.get() + "'. If you meant that one, correct the name in your code. Otherwise set"
+                    + " coordkit.ids." + tag + ".type=segment");
+        }
     }
 
     private static <T> T explained(String tag, Supplier<T> step) {

@@ -17,6 +17,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Condition;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
+import java.util.stream.Stream;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -296,8 +297,31 @@ final class SegmentSupply {
 
     /** Adds a segment that was fetched. The caller must hold the lock. */
     private void add(Segment fetched) {
-        following.add(fetched);
+        if (fetched.id(0) > ranges.lastUsed) { // it may have risen during the fetch
+            following.add(fetched);
+        }
         fetchIfLow();
+    }
+
+    /**
+     * Issues only IDs above this one from now on.
+     *
+     * @param hasBlocks whether threads keep claimed IDs for later, which may be lower
+     */
+    void continueAbove(long last, boolean hasBlocks) {
+        lock.lock();
+        try {
+            if (!closed && last > ranges.lastUsed) {
+                ranges.lastUsed = last;
+                if (hasBlocks
+                        || Stream.concat(Stream.of(current), following.stream())
+                                .anyMatch(segment -> !segment.isUsedUp() && segment.id(segment.used()) <= last)) {
+                    dropAll();
+                }
+            }
+        } finally {
+            lock.unlock();
+        }
     }
 
     /** Drops all segments, because a store that has lost writes may give their IDs to other processes too. */

@@ -4,6 +4,7 @@ import io.coordkit.id.internal.IdView;
 import io.coordkit.internal.concurrent.Threads;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -134,6 +135,11 @@ final class StripedIds implements PrefetchedIds {
     @Override
     public IdView view() {
         return supply.view();
+    }
+
+    @Override
+    public void continueAbove(LongSupplier last) {
+        supply.continueAbove(last.getAsLong(), true);
     }
 
     @Override

@@ -16,7 +16,6 @@ import io.coordkit.lock.Locks;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.product.fixtures.Bookshop;
 import io.coordkit.product.fixtures.Database;
-import io.coordkit.product.fixtures.LoggedLines;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantSteps;
@@ -124,23 +123,34 @@ class OneObjectSettingsTest {
     }
 
     @Test
-    void idsThatMoveFromAnotherTableToEtcd_getAWarning() {
+    void idsThatMoveFromLeafsTable_continueAboveIt() {
         String etcd = "etcd://" + Servers.shared().etcd().address();
         try (Coordkit kit = Coordkit.on(shop.pool)
                 .set("coordkit.ids." + name + ".table", "leaf-alloc")
                 .open()) {
-            kit.ids(name).fill(new long[50]);
+            kit.ids(name).fill(new long[5_000]);
         }
-        try (LoggedLines log = new LoggedLines()) {
-            assertThat(nextId(etcd)).as("a new counter").isOne();
-            assertThat(nextId(etcd)).as("an existing counter").isEqualTo(2);
-            assertThat(log.with("may repeat"))
-                    .hasSize(2)
-                    .allMatch(line -> line.contains("up to 50 (table=leaf-alloc)"));
+        assertThat(nextId(etcd)).as("a new counter").isEqualTo(5_001);
+
+        setLeafsNextId(9_501);
+        assertThat(nextId(etcd)).as("an existing counter").isEqualTo(9_501);
+
+        for (long next : new long[] {5_000_000_001L, 9_000_000_001L}) {
+            setLeafsNextId(next);
+            try (Coordkit kit = Coordkit.on(shop.pool)
+                    .set(
+                            "coordkit.ids." + name + ".store",
+                            Servers.shared().redis().uri())
+                    .set("coordkit.ids." + name + ".floor", etcd)
+                    .open()) {
+                assertThat(kit.ids(name).next()).isBetween(next, next + 2_000_000);
+            }
         }
-        assertThat(nextId(shop.pool.getJdbcUrl()))
-                .as("a new counter beside the old table")
-                .isEqualTo(51);
+        assertThat(nextId(shop.pool.getJdbcUrl())).as("the same database").isEqualTo(9_000_000_001L);
+    }
+
+    private void setLeafsNextId(long next) {
+        Jdbi.create(shop.pool).useHandle(db -> db.execute("UPDATE leaf_alloc SET max_id = ?", next));
     }
 
     @Test

@@ -1,9 +1,11 @@
 package io.coordkit.product.kit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
+import io.coordkit.ConfigurationException;
 import io.coordkit.Coordkit;
 import io.coordkit.product.fixtures.Database;
 import io.coordkit.product.fixtures.LoggedLines;
@@ -53,41 +55,53 @@ class SequenceNamesTest {
     }
 
     @Test
-    void aSettingWithoutASequence_getsAWarning() {
-        Coordkit.on(database).set("coordkit.ids.table", "leaf-alloc").open().close();
-
-        assertThat(log.events("coordkit.ids.table is ignored"))
-                .extracting(ILoggingEvent::getLevel)
-                .containsExactly(Level.WARN);
+    void aSettingWithoutASequence_isRejected() {
+        assertThatThrownBy(Coordkit.on(database).set("coordkit.ids.table", "leaf-alloc")::open)
+                .hasMessageContaining("coordkit.ids.table names no sequence");
     }
 
     @Test
-    void aNewSequence_isLoggedOnce_withASimilarConfiguredName() {
-        for (int start = 0; start < 2; start++) {
-            try (Coordkit kit = Coordkit.on(database)
-                    .set("coordkit.ids.event.type", "snowflake")
-                    .set("coordkit.ids.event.worker", "1")
-                    .open()) {
-                kit.ids("evnet").next();
-                kit.ids("order").next();
-            }
+    void aNewNameCloseToAConfiguredOne_isRejected_untilItIsDeclared() {
+        try (Coordkit kit =
+                Coordkit.on(database).set("coordkit.ids.order.type", "segment").open()) {
+            assertThatThrownBy(() -> kit.ids("orders"))
+                    .isInstanceOf(ConfigurationException.class)
+                    .hasMessageContainingAll("close to 'order'", "coordkit.ids.orders.type=segment");
+            assertThat(kit.ids("invoice").next()).isOne();
+        }
+        try (Coordkit kit = Coordkit.on(database)
+                .set("coordkit.ids.order.type", "segment")
+                .set("coordkit.ids.orders.type", "segment")
+                .open()) {
+            assertThat(kit.ids("orders").next()).isOne();
+        }
+        try (Coordkit kit =
+                Coordkit.on(database).set("coordkit.ids.order.type", "segment").open()) {
+            assertThat(kit.ids("orders").next()).as("no longer new").isEqualTo(2);
         }
         assertThat(log.events("starts at 1"))
                 .extracting(ILoggingEvent::getLevel)
-                .containsExactly(Level.WARN, Level.INFO);
-        assertThat(log.with("If you meant 'event'")).singleElement().asString().contains("'evnet'");
+                .containsExactly(Level.INFO, Level.INFO);
     }
 
     @Test
-    void anExistingCounterBelowAnother_continues_withAWarning() throws SQLException {
+    void anExistingCounterBelowAnother_continuesAboveIt() throws SQLException {
         assertThat(next("order", "id-generator")).isOne();
         assertThat(next("order", "leaf-alloc")).isEqualTo(2);
-        assertThat(log.with("starts above 1")).hasSize(1);
-        assertThat(log.with("may repeat")).isEmpty();
         Database.execute(database, "UPDATE leaf_alloc SET max_id = 9501");
 
-        assertThat(next("order", "id-generator")).isEqualTo(2);
-        assertThat(log.with("may repeat")).singleElement().asString().contains("'order'", "leaf_alloc", "9500");
+        assertThat(next("order", "id-generator")).isEqualTo(9_501);
+        assertThat(log.with("above 9500")).singleElement().asString().contains("'order'", "leaf_alloc");
+    }
+
+    @Test
+    void aTagWithOnlyLeafsRow_usesIt_withoutSettings() {
+        assertThat(next("order", "leaf-alloc")).isOne();
+        try (Coordkit kit = Coordkit.on(database).open()) {
+            assertThat(kit.ids("order").next()).isEqualTo(2);
+        }
+        assertThat(next("order", "leaf-alloc")).isEqualTo(3);
+        assertThat(log.with("continues above")).isEmpty();
     }
 
     @Test

@@ -25,7 +25,7 @@ class InternalPackagesTest {
             // Locks and IDs.
             modules("lock-* coord-memory redis-client").mayUse("lock.internal"),
             modules("lock-etcd lock-zookeeper lock-sql lock-redlock").mayUse("lock.internal.backend"),
-            modules("id-*").mayUse("id.internal"),
+            modules("id-* coord-hibernate").mayUse("id.internal"),
             modules("id-segment id-snowflake").mayUse("internal.assembly"),
 
             // A backend uses only the client of its own store.

@@ -10,10 +10,12 @@ import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.RangeGuarantee;
 import io.coordkit.id.internal.CounterSource;
 import io.coordkit.id.internal.RangeCounter;
+import io.coordkit.id.internal.UsedIds;
 import io.coordkit.redis.internal.RedisConnection;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -77,6 +79,16 @@ final class RedisRanges implements RangeAllocator, CounterSource {
 
     @Override
     public IdRange allocate(String tag, long wanted) {
+        return allocate(tag, wanted, 0);
+    }
+
+    @Override
+    public Optional<IdRange> allocateAbove(String tag, long wanted, long last) {
+        return Optional.of(allocate(tag, wanted, last));
+    }
+
+    /** @param last a new reservation starts above this ID */
+    private IdRange allocate(String tag, long wanted, long last) {
         IdTags.require(tag);
         if (wanted < 0) {
             throw new IllegalArgumentException("wanted must not be negative, was " + wanted);
@@ -92,7 +104,7 @@ final class RedisRanges implements RangeAllocator, CounterSource {
                 if (reply.size() > 1) {
                     return taken(tag, server, reply);
                 }
-                IdRange reserved = floor.allocate(tag, options.reserve());
+                IdRange reserved = UsedIds.allocateAbove(floor, tag, options.reserve(), last);
                 var unused = reserve.run(
                         redis,
                         key(tag),

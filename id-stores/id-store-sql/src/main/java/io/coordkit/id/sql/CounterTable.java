@@ -140,9 +140,11 @@ final class CounterTable implements RangeTable {
             throw notStored(session, tag);
         }
         Row found = row.get();
-        IdRange range = next(session, tag, found, wanted);
-        others.warnIfBehind(session, tag, range.from());
-        return set(session, tag, found, numbering.maxIdAfter(found, range)) ? Optional.of(range) : Optional.empty();
+        long next = numbering.next(tag, found, 0).from();
+        long last = Math.max(startAbove, others.lastFrom(session, tag, next));
+        Row raised = last < next ? found : numbering.raised(found, last);
+        IdRange range = next(session, tag, raised, wanted);
+        return set(session, tag, found, numbering.maxIdAfter(raised, range)) ? Optional.of(range) : Optional.empty();
     }
 
     /**

@@ -9,6 +9,7 @@ import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
@@ -73,25 +74,24 @@ final class GroupMember {
 
     /**
      * Checks that the row of a tag was written with the same settings as those of this client. If the database does not
-     * answer or has failed recently, this method throws no exception. The settings are then checked when this database
-     * allocates a range.
+     * answer or has failed recently, this method throws no exception. The caller then asks again later.
      *
-     * @return as {@link CounterTable#requireMatchingSettings}; 0 without an answer
+     * @return as {@link CounterTable#requireMatchingSettings}; empty without an answer
      * @throws SettingsMismatchException if the settings differ
      */
-    long requireMatchingSettings(String tag) {
+    OptionalLong requireMatchingSettings(String tag) {
         if (isBackingOff()) {
-            return 0;
+            return OptionalLong.empty();
         }
         try {
             Opened mine = opened();
-            return mine.executor()
-                    .call(SqlRetryPolicy.NEVER, session -> mine.table().requireMatchingSettings(session, tag));
+            return OptionalLong.of(mine.executor()
+                    .call(SqlRetryPolicy.NEVER, session -> mine.table().requireMatchingSettings(session, tag)));
         } catch (SettingsMismatchException e) {
             throw e;
         } catch (CoordException e) {
             failed(e);
-            return 0;
+            return OptionalLong.empty();
         }
     }
 

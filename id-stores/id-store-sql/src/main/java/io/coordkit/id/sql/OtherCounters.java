@@ -26,14 +26,15 @@ final class OtherCounters {
 
     private final TableCatalog tables;
     private final SqlRangeTable own;
-    private final Set<String> compared = ConcurrentHashMap.newKeySet();
+    private final Map<String, Optional<Counter>> atFirstUse = new ConcurrentHashMap<>();
+    private final Set<String> reported = ConcurrentHashMap.newKeySet();
     private final Set<SqlRangeTable> unreadable = ConcurrentHashMap.newKeySet();
 
     /** The tables that existed at the latest search; null before the first one. */
     private volatile @Nullable Map<SqlRangeTable, QualifiedTable> found;
 
     /** @param last the greatest ID that the counter has allocated */
-    private record Counter(SqlRangeTable kind, QualifiedTable table, long last) {}
+    private record Counter(QualifiedTable table, long last) {}
 
     OtherCounters(TableCatalog tables, SqlRangeTable own) {
         this.tables = tables;
@@ -45,15 +46,9 @@ final class OtherCounters {
      * have added one.
      */
     long startOfNew(Statements sql, String tag) throws SQLException {
-        Optional<Counter> highest = highest(sql, tag, search(sql));
-        highest.ifPresent(counter -> log.warn(
-                "IDs '{}': the new counter starts above {}, the last ID in table {}. If a program still allocates IDs"
-                        + " there, they collide. {}",
-                tag,
-                counter.last,
-                counter.table.shown(),
-                remedy(tag)));
-        return highest.map(Counter::last).orElse(0L);
+        search(sql);
+        atFirstUse.remove(tag);
+        return lastFrom(sql, tag, 1);
     }
 
     /** As {@link #startOfNew}, without a log line. */
@@ -61,30 +56,58 @@ final class OtherCounters {
         return highest(sql, tag, search(sql)).map(Counter::last).orElse(0L);
     }
 
-    /** Warns once for each tag if its counter is behind another one. Usually there is no other table to read. */
-    void warnIfBehind(Statements sql, String tag, long next) throws SQLException {
+    /**
+     * Returns the last ID of the other counters if it is {@code next} or greater, and otherwise 0. The caller must then
+     * continue above it. The counters are read once for each tag. Usually there is no other table to read.
+     */
+    long lastFrom(Statements sql, String tag, long next) throws SQLException {
         Map<SqlRangeTable, QualifiedTable> known = found;
         Map<SqlRangeTable, QualifiedTable> others = known == null ? search(sql) : known;
-        // Only one attempt, because the IDs must not wait for a table that they do not need.
-        if (others.isEmpty() || !compared.add(tag)) {
-            return;
+        if (others.isEmpty()) {
+            return 0;
         }
-        highest(sql, tag, others)
-                .filter(counter -> counter.last >= next)
-                .ifPresent(counter -> log.warn(
-                        "IDs '{}': the next ID is {}, but table {} has allocated the IDs up to {} for that name, so IDs"
-                                + " may repeat. {}",
-                        tag,
-                        next,
-                        counter.table.shown(),
-                        counter.last,
-                        remedy(tag)));
+        if (!atFirstUse.containsKey(tag)) {
+            atFirstUse.put(tag, highest(sql, tag, others));
+        }
+        Counter ahead = atFirstUse.getOrDefault(tag, Optional.empty()).orElse(null);
+        if (ahead == null || ahead.last < next) {
+            return 0;
+        }
+        if (reported.add(tag)) {
+            log.warn(
+                    "IDs '{}': the counter continues above {}, the last ID in table {}. If a program still allocates IDs"
+                            + " there, stop it, or choose that table with coordkit.ids.{}.table",
+                    tag,
+                    ahead.last,
+                    ahead.table.shown(),
+                    tag);
+        }
+        return ahead.last;
     }
 
-    private static String remedy(String tag) {
-        return "If it is the same sequence, stop all its generators, and choose one table with coordkit.ids." + tag
-                + ".table. Raise that table's counter above both, and delete the other one's row. If it is another"
-                + " sequence, rename yours";
+    /** Whether Leaf's table has a row with exactly this tag, and no further table has a counter for it. */
+    boolean isOnlyInLeaf(Statements sql, String tag) throws SQLException {
+        Map<SqlRangeTable, QualifiedTable> others = new EnumMap<>(search(sql));
+        QualifiedTable leaf = others.remove(SqlRangeTable.LEAF_ALLOC);
+        if (leaf == null || highest(sql, tag, others).isPresent()) {
+            return false;
+        }
+        try {
+            return sql.list(row -> row.getString(1), "SELECT biz_tag FROM " + leaf + " WHERE biz_tag = ?", tag)
+                    .contains(tag);
+        } catch (SQLException e) {
+            ignoreIfLasting(SqlRangeTable.LEAF_ALLOC, leaf, e);
+            return false;
+        }
+    }
+
+    /** Whether the same statement may succeed later, or on another connection. */
+    static boolean isTemporary(SQLException e) {
+        SqlFailureKind failure = SqlFailureKind.of(e);
+        return failure == SqlFailureKind.LOST_CONNECTION
+                || failure == SqlFailureKind.READ_ONLY
+                || failure.isContention()
+                || e instanceof SQLTimeoutException;
     }
 
     /** Other software may have a table of such a name with other columns, as JPA's table generator often does. */
@@ -108,13 +131,12 @@ final class OtherCounters {
         for (var other : others.entrySet()) {
             long last = lastIfReadable(sql, tag, other.getKey(), other.getValue());
             if (last > (highest == null ? 0 : highest.last)) {
-                highest = new Counter(other.getKey(), other.getValue(), last);
+                highest = new Counter(other.getValue(), last);
             }
         }
         return Optional.ofNullable(highest);
     }
 
-    /** The account needs no privilege on a table that it does not use. A temporary failure is thrown. */
     private long lastIfReadable(Statements sql, String tag, SqlRangeTable kind, QualifiedTable table)
             throws SQLException {
         try {
@@ -124,20 +146,22 @@ final class OtherCounters {
                 case AUTO_INCREMENT -> TicketTables.last(sql, tables, table, tag);
             };
         } catch (SQLException e) {
-            SqlFailureKind failure = SqlFailureKind.of(e);
-            if (failure == SqlFailureKind.LOST_CONNECTION
-                    || failure.isContention()
-                    || e instanceof SQLTimeoutException) {
-                throw e;
-            }
-            if (unreadable.add(kind)) {
-                log.warn(
-                        "Table {} cannot be read, so a new ID sequence may start below its counter there. If that table"
-                                + " has your sequences, grant SELECT on it. Cause: {}",
-                        table.shown(),
-                        SqlFailureKind.reason(e));
-            }
+            ignoreIfLasting(kind, table, e);
             return 0;
+        }
+    }
+
+    /** The account needs no privilege on a table that it does not use. */
+    private void ignoreIfLasting(SqlRangeTable kind, QualifiedTable table, SQLException e) throws SQLException {
+        if (isTemporary(e)) {
+            throw e;
+        }
+        if (unreadable.add(kind)) {
+            log.warn(
+                    "Table {} cannot be read, so a new ID sequence may start below its counter there. If that table"
+                            + " has your sequences, grant SELECT on it. Cause: {}",
+                    table.shown(),
+                    SqlFailureKind.reason(e));
         }
     }
 

@@ -16,6 +16,11 @@ interface RangeNumbering {
     /** What to add to the {@code max_id} of a {@link #fresh} row, so that its ranges start above {@code last}. */
     long skipping(long last);
 
+    /** Returns the row as it would be if its next range were the first one above {@code last}. */
+    default Row raised(Row row, long last) {
+        return new Row(fresh().maxId + skipping(last), row.step, row.version);
+    }
+
     /**
      * Returns the range that follows the last range recorded in the row.
      *

@@ -29,7 +29,7 @@ interface RangeTable {
      * Allocates the next range of a tag. Returns empty if another client has changed the row at the same time. The
      * caller then tries again.
      *
-     * @param startAbove a new tag starts above this ID, and above its counters in the database's other ID tables
+     * @param startAbove the range starts above this ID, and above the tag's counters in the database's other ID tables
      * @throws IdUnavailableException if the tag's IDs are used up or its row is invalid
      */
     Optional<IdRange> take(SqlSession session, String tag, long wanted, long startAbove) throws SQLException;

@@ -32,8 +32,9 @@ import javax.sql.DataSource;
  * <p>{@link SqlRangeTable} lists the supported kinds of tables: the classic
  * {@code id_generator (id, biz_type, max_id, step, version)}, the table {@code leaf_alloc} of the ID server Leaf, or
  * auto-increment columns. An existing table with these columns can be used without a change. The first range of a new
- * tag starts at 1, and its row is created then. If a table of another kind has that tag, the first range starts above
- * its counter instead.
+ * tag starts at 1, and its row is created then. If a table of another kind has a higher counter for a tag, the ranges
+ * continue above it. If neither options nor the setting {@code table} name a table, a tag that has only a row in
+ * {@code leaf_alloc} uses that row.
  *
  * <p>Settings in addition to {@code store = jdbc:...}: {@code user}, {@code password} or {@code password-file},
  * {@code schema}, {@code step} (the number of IDs per range for new tags, default 1000) and {@code table}
@@ -120,7 +121,7 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
 
     /** Opens an allocator with default options. See {@link #using(DataSource, SqlRangeOptions)}. */
     public static RangeAllocator using(DataSource dataSource) {
-        return using(dataSource, SqlRangeOptions.DEFAULTS);
+        return open(IdDatabase.of(dataSource, Optional.empty()), SqlRangeOptions.DEFAULTS, false);
     }
 
     /**
@@ -156,12 +157,23 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
     }
 
     static RangeAllocator open(IdDatabase database, SqlRangeOptions options) {
+        return open(database, options, true);
+    }
+
+    /** @param isTableChosen false if {@code options.table()} is only the default; see {@link LeafFallback} */
+    static RangeAllocator open(IdDatabase database, SqlRangeOptions options, boolean isTableChosen) {
         boolean create = options.createTable();
-        SqlClient.Start<? extends RangeTable> start = switch (options.table()) {
+        SqlClient.Start<? extends RangeTable> named = switch (options.table()) {
             case ID_GENERATOR -> CounterTable.classic(new RangeNumbering.Dense(options.step(), 1), create);
             case LEAF_ALLOC -> CounterTable.leaf(new RangeNumbering.Dense(options.step(), 0), create);
             case AUTO_INCREMENT -> TicketTables.start(options.step(), create);
         };
+        SqlClient.Start<? extends RangeTable> start = isTableChosen
+                ? named
+                : (session, tables) -> new LeafFallback(
+                        named.run(session, tables),
+                        CounterTable.leaf(new RangeNumbering.Dense(options.step(), 0), false),
+                        tables);
         SqlClient client = client(database, options.table());
         RangeTable table = database.start(client, start);
         return new SqlRangeAllocator(
@@ -183,6 +195,12 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
     @Override
     public IdRange allocate(String tag, long wanted) {
         return allocate(tag, wanted, 0);
+    }
+
+    /** Internal: applications should not call this method. */
+    @Override
+    public Optional<IdRange> allocateAbove(String tag, long wanted, long last) {
+        return Optional.of(allocate(tag, wanted, last));
     }
 
     /** @param startAbove see {@link RangeTable#take} */

@@ -56,12 +56,12 @@ public final class SqlRangeGroup implements RangeAllocator, CounterSource {
     private final List<GroupMember> members = new CopyOnWriteArrayList<>();
     private final Map<String, AtomicInteger> turns = new ConcurrentHashMap<>();
 
-    /** For each checked tag, the ID above which its new rows start. One database's old ID table binds all of them. */
-    private final Map<String, Long> checkedTags = new ConcurrentHashMap<>();
+    /** For each tag, the last ID in the other ID tables of each checked database. The greatest one binds them all. */
+    private final Map<String, Map<GroupMember, Long>> checkedTags = new ConcurrentHashMap<>();
 
     private volatile boolean closed;
 
-    private SqlRangeGroup(int limit, SqlRangeOptions options, LongSupplier ticker) {
+    SqlRangeGroup(int limit, SqlRangeOptions options, LongSupplier ticker) {
         this.limit = limit;
         this.options = options;
         this.ticker = ticker;
@@ -127,17 +127,26 @@ public final class SqlRangeGroup implements RangeAllocator, CounterSource {
 
     @Override
     public IdRange allocate(String tag, long wanted) {
+        return allocate(tag, wanted, 0);
+    }
+
+    /** Internal: applications should not call this method. */
+    @Override
+    public Optional<IdRange> allocateAbove(String tag, long wanted, long last) {
+        return Optional.of(allocate(tag, wanted, last));
+    }
+
+    private IdRange allocate(String tag, long wanted, long last) {
         IdTags.require(tag);
         if (closed) {
             throw new IdUnavailableException(Kind.REFUSED, tag, "the allocator is closed", null);
         }
-        Long startAbove = checkedTags.get(tag);
-        if (startAbove == null) { // checks all databases, because the next one in turn may have no row yet
-            startAbove = members.stream()
-                    .mapToLong(member -> member.requireMatchingSettings(tag))
-                    .reduce(0, Math::max);
-            checkedTags.put(tag, startAbove);
-        }
+        Map<GroupMember, Long> checked = checkedTags.computeIfAbsent(tag, any -> new ConcurrentHashMap<>());
+        // Checks all databases, because the next one in turn may have no row yet. One that is down is asked again.
+        members.stream()
+                .filter(member -> !checked.containsKey(member))
+                .forEach(member -> member.requireMatchingSettings(tag).ifPresent(id -> checked.put(member, id)));
+        long startAbove = checked.values().stream().reduce(last, Math::max);
         CoordException failure = null;
         for (GroupMember member : inTurn(tag)) {
             try {

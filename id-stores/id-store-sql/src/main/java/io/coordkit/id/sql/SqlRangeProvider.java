@@ -43,7 +43,8 @@ class SqlRangeProvider extends PartContext.Aware implements RangeAllocatorProvid
         String[] urls = BETWEEN_URLS.split(uri, -1);
         SqlRangeOptions options = options(settings);
         if (limit.isEmpty() && urls.length == 1) {
-            return SqlRangeAllocator.open(IdDatabase.at(uri, login, schema, context()), options);
+            return SqlRangeAllocator.open(
+                    IdDatabase.at(uri, login, schema, context()), options, isTableChosen(settings));
         }
         SqlRangeGroup group = SqlRangeGroup.of(
                 limit.orElseThrow(() -> new IllegalArgumentException(
@@ -58,6 +59,10 @@ class SqlRangeProvider extends PartContext.Aware implements RangeAllocatorProvid
         return group;
     }
 
+    private static boolean isTableChosen(Settings settings) {
+        return SegmentSetting.TABLE_KIND.find(settings).isPresent();
+    }
+
     private static SqlRangeOptions options(Settings settings) {
         return SqlRangeOptions.DEFAULTS
                 .withStep(SegmentSetting.STEP.get(settings))
@@ -68,7 +73,9 @@ class SqlRangeProvider extends PartContext.Aware implements RangeAllocatorProvid
     public Optional<RangeAllocator> using(Object client, Settings settings) {
         return client instanceof DataSource dataSource
                 ? Optional.of(SqlRangeAllocator.open(
-                        IdDatabase.of(dataSource, StoreSetting.SCHEMA.find(settings), context()), options(settings)))
+                        IdDatabase.of(dataSource, StoreSetting.SCHEMA.find(settings), context()),
+                        options(settings),
+                        isTableChosen(settings)))
                 : Optional.empty();
     }
 }

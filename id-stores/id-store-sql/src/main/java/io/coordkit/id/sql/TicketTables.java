@@ -6,6 +6,7 @@ import io.coordkit.id.IdRange;
 import io.coordkit.id.IdUnavailableException;
 import io.coordkit.id.RangeGuarantee;
 import io.coordkit.id.internal.RangeCounter;
+import io.coordkit.internal.sql.ColumnSequence;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
@@ -106,8 +107,37 @@ final class TicketTables implements RangeTable {
             deleteOlder(session, tickets, ticket);
         }
         IdRange range = new IdRange((ticket - 1) * tickets.step + 1, ticket * tickets.step + 1);
-        others.warnIfBehind(session, tag, range.from());
+        long last = Math.max(startAbove, others.lastFrom(session, tag, range.from()));
+        if (last >= range.from()) {
+            raise(session, tag, tickets.table, ticketOf(last, tickets.step));
+            return Optional.empty();
+        }
         return Optional.of(range);
+    }
+
+    /** The number of the range that contains this ID; 0 for the ID 0. */
+    private static long ticketOf(long id, long step) {
+        return -Math.floorDiv(-id, step);
+    }
+
+    /** Moves the table's counter past this ticket. On MySQL, the row alone does that. */
+    private static void raise(SqlSession session, String tag, QualifiedTable table, long ticket) throws SQLException {
+        try {
+            insertIfNew(session, "INSERT INTO " + table + " (ticket) VALUES (?)", ticket);
+            Optional<ColumnSequence> sequence = session.dialect().sequence(session, table, TICKET);
+            if (sequence.isPresent() && sequence.get().position() != ColumnSequence.Position.AHEAD) {
+                session.execute(sequence.get().advance());
+            }
+        } catch (SQLException e) {
+            if (OtherCounters.isTemporary(e)) {
+                throw e;
+            }
+            throw IdUnavailableException.lasting(
+                    tag,
+                    "the counter of table " + table.shown() + " is below IDs that are in use, and could not be raised."
+                            + " As the table's owner, restart its column ticket at " + (ticket + 1) + ". Cause: "
+                            + SqlFailureKind.reason(e));
+        }
     }
 
     /** Empty if the number is not new. The database may have moved to another server since the table was checked. */
@@ -165,30 +195,10 @@ final class TicketTables implements RangeTable {
         return sql.one(found -> found.getLong(1), "SELECT MAX(ticket) FROM " + table);
     }
 
-    /**
-     * Whether the tag's counter is new, and can be given a starting value. An insert does not raise the sequence of an empty
-     * table that an administrator has created. An account that may only insert into the table can still draw tickets.
-     */
-    private boolean isNew(SqlSession session, Tag row) throws SQLException {
-        try {
-            QualifiedTable table =
-                    tables.existing(session, row.table(), List.of(TICKET)).orElse(null);
-            return table == null
-                    || (newest(session, table) == 0
-                            && session.dialect()
-                                    .sequence(session, table, TICKET)
-                                    .isEmpty());
-        } catch (SQLException e) {
-            if (SqlFailureKind.of(e) != SqlFailureKind.NO_RIGHT) {
-                throw e;
-            }
-            return false;
-        }
-    }
-
     private Tickets open(SqlSession session, String tag, long startAbove) throws SQLException {
         Optional<Tag> row = find(session, tags, tag);
-        if (row.isEmpty()) {
+        boolean isNew = row.isEmpty();
+        if (isNew) {
             insertIfNew(session, "INSERT INTO " + tags + " (tag, step) VALUES (?, ?)", tag, newStep);
             row = find(session, tags, tag);
         }
@@ -197,16 +207,11 @@ final class TicketTables implements RangeTable {
         }
         Tag found = row.orElseThrow(() -> new IdUnavailableException(
                 tag, "its row in the table id_ticket_tag was deleted during the call. Restore the row", null));
-        long last = isNew(session, found) ? Math.max(startAbove, others.startOfNew(session, tag)) : 0;
-        long skipped = -Math.floorDiv(-last, found.step);
+        long skipped = ticketOf(Math.max(startAbove, isNew ? others.startOfNew(session, tag) : 0), found.step);
         // Needed even if the row existed: the client that inserted it may have died before creating the table.
         try {
             String definition = session.dialect().numberedRows(TICKET, skipped + 1);
             QualifiedTable table = tables.create(session, found.table(), definition);
-            if (skipped > 0) {
-                // An administrator may have created the table. This row raises its counter.
-                insertIfNew(session, "INSERT INTO " + table + " (ticket) VALUES (?)", skipped);
-            }
             SequenceChecks.require(session, tag, table, TICKET, HARM);
             return new Tickets(table, found.step);
         } catch (ConfigurationException e) {
