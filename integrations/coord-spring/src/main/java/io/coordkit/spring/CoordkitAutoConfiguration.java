@@ -23,8 +23,8 @@ import io.coordkit.txn.spi.BranchEndpoint;
 import java.time.Duration;
 import java.util.Map;
 import org.springframework.beans.factory.ObjectProvider;
-import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
@@ -132,8 +132,9 @@ public class CoordkitAutoConfiguration {
     @Bean
     @ConditionalOnCoordkit
     @ConditionalOnClass(name = "com.baomidou.mybatisplus.core.MybatisConfiguration")
-    SmartInitializingSingleton coordkitMyBatisPlusIdsWarning(ConfigurableListableBeanFactory beans) {
-        return new MyBatisPlusIdsWarning(beans);
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static BeanPostProcessor coordkitMyBatisPlusFactories(ConfigurableListableBeanFactory beans) {
+        return new MyBatisPlusFactories(beans);
     }
 
     @Bean

@@ -3,8 +3,15 @@ package io.coordkit.spring;
 import io.coordkit.ConfigurationException;
 import io.coordkit.hibernate.HibernateIds;
 import io.coordkit.id.IdGenerator;
+import io.coordkit.id.internal.IdView;
+import io.coordkit.id.internal.IdViews;
+import io.coordkit.id.internal.UsedIds;
+import java.util.List;
 import java.util.Map;
+import java.util.Queue;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopInfrastructureBean;
 import org.springframework.beans.factory.ListableBeanFactory;
@@ -21,6 +28,7 @@ import org.springframework.orm.jpa.AbstractEntityManagerFactoryBean;
 final class EntityIds implements BeanPostProcessor, AopInfrastructureBean, SmartInitializingSingleton {
     private final ListableBeanFactory beans;
     private final Map<String, Placeholder> byTag = new ConcurrentHashMap<>();
+    private volatile boolean started;
 
     EntityIds(ListableBeanFactory beans) {
         this.beans = beans;
@@ -42,6 +50,7 @@ final class EntityIds implements BeanPostProcessor, AopInfrastructureBean, Smart
     @Override
     public void afterSingletonsInstantiated() {
         if (beans.containsBean(CoordkitAutoConfiguration.PARTS)) {
+            started = true;
             byTag.values().forEach(Placeholder::generator);
         }
     }
@@ -64,9 +73,12 @@ final class EntityIds implements BeanPostProcessor, AopInfrastructureBean, Smart
         return found.get(0);
     }
 
-    private final class Placeholder implements IdGenerator {
+    private final class Placeholder implements IdGenerator, IdView.Source {
         private final String tag;
         private volatile @Nullable IdGenerator generator;
+
+        /** The queries for the greatest ID of each table. They wait until the database has been initialized. */
+        private final Queue<LongSupplier> tables = new ConcurrentLinkedQueue<>();
 
         Placeholder(String tag) {
             this.tag = tag;
@@ -78,7 +90,25 @@ final class EntityIds implements BeanPostProcessor, AopInfrastructureBean, Smart
                 known = find(tag);
                 generator = known;
             }
+            // A query stays in the queue while it runs, so that no other thread issues an ID before its result.
+            for (LongSupplier last = tables.peek(); last != null; last = tables.peek()) {
+                UsedIds.skip(known, last);
+                tables.remove(last);
+            }
             return known;
+        }
+
+        @Override
+        public void continueAbove(LongSupplier last) {
+            tables.add(last);
+            if (started) { // Hibernate has started lazily, or in the background
+                var unused = generator();
+            }
+        }
+
+        @Override
+        public IdView view() {
+            return IdViews.of(List.of(generator())).get(0);
         }
 
         @Override

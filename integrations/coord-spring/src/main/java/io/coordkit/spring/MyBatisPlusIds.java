@@ -11,13 +11,11 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * An ID generator for MyBatis-Plus, which assigns distributed IDs from Coordkit to entities that have the ID type
- * {@code ASSIGN_ID}. Define it as a bean. MyBatis-Plus then uses it for all entities, and for {@code IdWorker}. If you
- * build your own {@code SqlSessionFactory}, also set this generator in its {@code GlobalConfig}.
+ * {@code ASSIGN_ID}. Define it as a bean. MyBatis-Plus then uses it for all entities, and for {@code IdWorker}. So does
+ * each {@code SqlSessionFactory} bean of your own, unless its {@code GlobalConfig} has a custom generator. A segment
+ * sequence continues above the IDs that the entities' tables have at startup.
  *
  * <p>It never closes the generators. Immutable and thread-safe.
- *
- * <p>Give each {@code MybatisSqlSessionFactoryBean} a new configuration:
- * {@code factory.setGlobalConfig(GlobalConfigUtils.defaults().setIdentifierGenerator(generator))}.
  */
 public final class MyBatisPlusIds implements IdentifierGenerator {
     private final IdGenerator others;
@@ -67,7 +65,7 @@ public final class MyBatisPlusIds implements IdentifierGenerator {
         return id;
     }
 
-    private IdGenerator generatorOf(Class<?> entity) {
+    IdGenerator generatorOf(Class<?> entity) {
         for (Class<?> type = entity; type != null; type = type.getSuperclass()) {
             IdGenerator ids = byClass.get(type);
             if (ids != null) {

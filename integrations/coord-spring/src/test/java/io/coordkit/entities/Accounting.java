@@ -59,6 +59,7 @@ class Accounting {
         public void migrate(Context context) throws SQLException {
             try (Statement statement = context.getConnection().createStatement()) {
                 statement.execute("CREATE TABLE invoice (id BIGINT PRIMARY KEY)");
+                statement.execute("INSERT INTO invoice VALUES (9500)");
                 statement.execute("CREATE TABLE receipt (id BIGINT PRIMARY KEY)");
             }
         }

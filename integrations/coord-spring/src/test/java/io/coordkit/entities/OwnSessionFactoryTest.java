@@ -4,13 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.baomidou.mybatisplus.core.MybatisConfiguration;
 import com.baomidou.mybatisplus.core.MybatisSqlSessionFactoryBuilder;
+import com.baomidou.mybatisplus.core.incrementer.DefaultIdentifierGenerator;
 import com.baomidou.mybatisplus.core.incrementer.IdentifierGenerator;
 import com.baomidou.mybatisplus.core.toolkit.GlobalConfigUtils;
+import com.baomidou.mybatisplus.core.toolkit.IdWorker;
 import io.coordkit.id.IdGenerator;
 import io.coordkit.id.snowflake.SnowflakeIds;
 import io.coordkit.spring.CoordkitAutoConfiguration;
 import io.coordkit.spring.MyBatisPlusIds;
-import io.coordkit.spring.Warnings;
 import java.util.List;
 import org.apache.ibatis.session.Configuration;
 import org.apache.ibatis.session.SqlSessionFactory;
@@ -21,6 +22,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.test.context.runner.ApplicationContextRunner;
+import org.springframework.context.ApplicationContext;
 
 @Isolated("MyBatis-Plus keeps the generator in a static field")
 @Tag("extended")
@@ -37,32 +39,51 @@ class OwnSessionFactoryTest {
         return new MybatisSqlSessionFactoryBuilder().build(configuration);
     }
 
-    private static List<String> warningsOf(ApplicationContextRunner application) {
-        try (Warnings warnings = new Warnings("io.coordkit.spring.MyBatisPlusIdsWarning")) {
-            application.run(context -> assertThat(context).hasNotFailed());
-            return warnings.texts();
-        }
+    private static IdentifierGenerator generatorOf(ApplicationContext context, String factory) {
+        return GlobalConfigUtils.getGlobalConfig(
+                        context.getBean(factory, SqlSessionFactory.class).getConfiguration())
+                .getIdentifierGenerator();
     }
 
     @Test
-    void onlyAFactoryThatIgnoresTheBean_getsAWarning() {
-        try (IdGenerator events = SnowflakeIds.fixedWorker("event", 1)) {
-            MyBatisPlusIds ids = MyBatisPlusIds.using(events);
-
-            List<String> warnings = warningsOf(application
-                    .withBean("entityIds", IdentifierGenerator.class, () -> ids)
-                    .withBean("orders", SqlSessionFactory.class, () -> factory(ids))
+    void aFactoryWithTheDefaultGenerator_usesTheBean() {
+        try (IdGenerator events = SnowflakeIds.fixedWorker("own-factory", 1)) {
+            IdentifierGenerator custom = entity -> 7;
+            application
+                    .withBean("entityIds", IdentifierGenerator.class, () -> MyBatisPlusIds.using(events))
+                    .withBean("orders", SqlSessionFactory.class, () -> factory(custom))
+                    .withBean("audit", SqlSessionFactory.class, () -> factory(null))
                     .withBean(
                             "plain",
                             SqlSessionFactory.class,
-                            () -> new SqlSessionFactoryBuilder().build(new Configuration())));
-
-            assertThat(warnings).singleElement().asString().contains("'reports'", "setIdentifierGenerator(entityIds)");
+                            () -> new SqlSessionFactoryBuilder().build(new Configuration()))
+                    .run(context -> {
+                        assertThat(List.of(
+                                        events.next(),
+                                        generatorOf(context, "reports")
+                                                .nextId(this)
+                                                .longValue(),
+                                        IdWorker.getId(),
+                                        events.next()))
+                                .isSorted();
+                        assertThat(generatorOf(context, "orders")).isSameAs(custom);
+                    });
         }
     }
 
     @Test
-    void anApplicationWithoutTheBean_getsNoWarning() {
-        assertThat(warningsOf(application)).isEmpty();
+    void aFactoryThatCouldUseSeveralBeans_stopsTheStart() {
+        try (IdGenerator events = SnowflakeIds.fixedWorker("own-factory", 1)) {
+            application
+                    .withBean("one", IdentifierGenerator.class, () -> MyBatisPlusIds.using(events))
+                    .withBean("other", IdentifierGenerator.class, () -> MyBatisPlusIds.using(events))
+                    .run(context -> assertThat(context).getFailure().hasMessageContainingAll("'reports'", "@Primary"));
+        }
+    }
+
+    @Test
+    void anApplicationWithoutTheBean_keepsItsGenerator() {
+        application.run(
+                context -> assertThat(generatorOf(context, "reports")).isInstanceOf(DefaultIdentifierGenerator.class));
     }
 }

@@ -9,6 +9,8 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Type;
 import java.util.EnumSet;
 import java.util.Objects;
+import java.util.Queue;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.function.Function;
 import org.hibernate.StatelessSession;
 import org.hibernate.engine.config.spi.ConfigurationService;
@@ -32,7 +34,16 @@ public final class EntityIdGenerator implements BeforeExecutionGenerator, Annota
     public static final String SETTING = "io.coordkit.hibernate.ids";
 
     /** The value of {@link #SETTING}. */
-    public record Source(Function<String, IdGenerator> generators) {}
+    public static final class Source {
+        private final Function<String, IdGenerator> generators;
+
+        /** The IDs of the factories that are starting. */
+        final Queue<ExistingRows.Id> starting = new ConcurrentLinkedQueue<>();
+
+        public Source(Function<String, IdGenerator> generators) {
+            this.generators = generators;
+        }
+    }
 
     private @Nullable IdGenerator ids;
     private boolean keepAssigned;
@@ -65,12 +76,13 @@ public final class EntityIdGenerator implements BeforeExecutionGenerator, Annota
             throw new ConfigurationException(location + " has no generators. Add HibernateIds.settings(...) to the"
                     + " settings of Hibernate. In a test slice of Spring Boot, add @InMemoryLocksAndIds");
         }
-        ids = source.generators().apply(annotation.value());
+        ids = source.generators.apply(annotation.value());
         if (ids == null) {
             throw new ConfigurationException(location + " has no generator for the tag '" + annotation.value()
                     + "'. Return one from the function that you pass to HibernateIds.settings");
         }
         keepAssigned = annotation.keepAssigned();
+        source.starting.add(new ExistingRows.Id(context.getPersistentClass(), attribute, ids));
     }
 
     /** Returns what a type variable stands for. For a part of an ID, Hibernate 6 names the whole ID, or nothing. */
