@@ -1,5 +1,6 @@
 package io.coordkit.lock.etcd;
 
+import io.coordkit.etcd.internal.EtcdCalls;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.internal.FenceMark;
 import io.etcd.jetcd.ByteSequence;
@@ -80,11 +81,11 @@ public final class EtcdFence {
         List<Op> all = new ArrayList<>(List.of(Op.put(fence, mark, PutOption.DEFAULT)));
         all.addAll(writes);
         // If the fence does not exist yet, the comparison is false, and the first holder can write.
-        return kv.txn()
-                .If(new Cmp(fence, Cmp.Op.GREATER, CmpTarget.value(mark)))
-                .Then(Op.get(fence, GetOption.DEFAULT))
-                .Else(all.toArray(Op[]::new))
-                .commit()
+        return EtcdCalls.send(() -> kv.txn()
+                        .If(new Cmp(fence, Cmp.Op.GREATER, CmpTarget.value(mark)))
+                        .Then(Op.get(fence, GetOption.DEFAULT))
+                        .Else(all.toArray(Op[]::new))
+                        .commit())
                 .thenApply(response -> !response.isSucceeded());
     }
 }

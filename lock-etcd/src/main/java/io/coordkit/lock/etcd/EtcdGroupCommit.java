@@ -1,5 +1,6 @@
 package io.coordkit.lock.etcd;
 
+import io.coordkit.etcd.internal.EtcdCalls;
 import io.coordkit.etcd.internal.EtcdFailures;
 import io.coordkit.internal.concurrent.SharedTimer;
 import io.coordkit.lock.etcd.EtcdTransactions.CreatedKey;
@@ -147,7 +148,7 @@ final class EtcdGroupCommit {
         entering.stream().map(this::releaseBefore).flatMap(Optional::stream).forEach(leaving::add);
         boolean hasBaton = leaving.stream().anyMatch(change -> change.baton().isPresent());
         inFlight.incrementAndGet();
-        var unused = EtcdFailures.send(() -> etcd.change(
+        var unused = EtcdCalls.send(() -> etcd.change(
                         leaving.stream().map(Change::created).toList(),
                         entering.stream().map(Change::keys).toList(),
                         group.get(0).lease()))

@@ -1,5 +1,6 @@
 package io.coordkit.lock.etcd;
 
+import io.coordkit.etcd.internal.EtcdCalls;
 import io.coordkit.etcd.internal.EtcdFailures;
 import io.coordkit.internal.concurrent.CallTimeouts;
 import io.coordkit.internal.concurrent.SharedTimer;
@@ -61,7 +62,7 @@ record EtcdLockCalls(Duration limit, CallTimeouts timeouts) {
             String what, Supplier<CompletableFuture<T>> call, int attemptsLeft, CompletableFuture<T> result) {
         // The timeout applies to a copy. If it ended the original future, the caller's code for the answer would not
         // run when the answer comes late.
-        var unused = timeouts.limit(EtcdFailures.send(call).copy()).whenComplete((answer, failure) -> {
+        var unused = timeouts.limit(EtcdCalls.send(call).copy()).whenComplete((answer, failure) -> {
             if (failure == null) {
                 result.complete(answer);
             } else if (attemptsLeft > 1 && EtcdFailures.mayBeBetterElsewhere(failure)) {

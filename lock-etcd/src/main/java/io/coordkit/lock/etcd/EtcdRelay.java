@@ -1,6 +1,6 @@
 package io.coordkit.lock.etcd;
 
-import io.coordkit.etcd.internal.EtcdFailures;
+import io.coordkit.etcd.internal.EtcdCalls;
 import io.coordkit.internal.concurrent.SharedTimer;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KeyValue;
@@ -86,7 +86,7 @@ final class EtcdRelay {
         }
         toPass = baton.rest();
         if (toPass.isEmpty()) { // if the answer comes after the release, the next waiter reads the queue itself
-            var unused = EtcdFailures.send(() -> etcd.successors(EtcdLayout.bytes(queue), revision))
+            var unused = EtcdCalls.send(() -> etcd.successors(EtcdLayout.bytes(queue), revision))
                     .thenAccept(reply -> holdsBefore(reply.getKvs()));
         }
         return true;

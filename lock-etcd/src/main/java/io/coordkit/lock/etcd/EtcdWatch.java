@@ -1,5 +1,6 @@
 package io.coordkit.lock.etcd;
 
+import io.coordkit.etcd.internal.EtcdCalls;
 import io.coordkit.internal.concurrent.SharedTimer;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Watch;
@@ -7,6 +8,7 @@ import io.etcd.jetcd.options.WatchOption;
 import io.etcd.jetcd.watch.WatchEvent;
 import io.etcd.jetcd.watch.WatchResponse;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
@@ -51,14 +53,18 @@ final class EtcdWatch {
             return;
         }
         stop();
-        Subscription next = new Subscription(key, readAt, stillExists);
+        Subscription next = new Subscription(key, readAt, stillExists, 1);
         current.set(next);
+        begin(next);
+    }
+
+    private void begin(Subscription next) {
         WatchOption deletions = WatchOption.builder()
                 .withNoPut(true)
                 .withRequireLeader(true)
                 .withCreateNotify(true)
                 .build();
-        next.began(watches.watch(key, deletions, next));
+        next.began(watches.watch(next.key, deletions, next));
     }
 
     void stop() {
@@ -80,15 +86,17 @@ final class EtcdWatch {
         private final ByteSequence key;
         private final long readAt;
         private final Supplier<CompletableFuture<Boolean>> stillExists;
+        private final int attempt;
         private final AtomicReference<Watch.@Nullable Watcher> watcher = new AtomicReference<>();
         private final AtomicInteger breaks = new AtomicInteger();
         private volatile int resumedBreaks;
         private volatile boolean over;
 
-        Subscription(ByteSequence key, long readAt, Supplier<CompletableFuture<Boolean>> stillExists) {
+        Subscription(ByteSequence key, long readAt, Supplier<CompletableFuture<Boolean>> stillExists, int attempt) {
             this.key = key;
             this.readAt = readAt;
             this.stillExists = stillExists;
+            this.attempt = attempt;
         }
 
         boolean isOn(ByteSequence wanted) {
@@ -130,8 +138,23 @@ final class EtcdWatch {
                     && event.getKeyValue().getModRevision() > readAt;
         }
 
+        /** After a learner has rejected the watch, the client library would resume it half a second later, or never. */
+        private void moveToNextMember() {
+            Subscription next = new Subscription(key, readAt, stillExists, attempt + 1);
+            if (current.compareAndSet(this, next)) {
+                end();
+                begin(next);
+            }
+        }
+
         @Override
         public void onError(Throwable failure) {
+            Optional<Duration> pause = EtcdCalls.pauseAfter(failure, attempt);
+            if (pause.isPresent()) {
+                over = true;
+                SharedTimer.after(pause.get(), this::moveToNextMember);
+                return;
+            }
             int broken = breaks.incrementAndGet();
             SharedTimer.after(MAX_BREAK, () -> {
                 if (!over && resumedBreaks < broken && breaks.get() == broken) {

@@ -11,13 +11,24 @@ import io.coordkit.testkit.server.ZooKeeperServer;
 import io.etcd.jetcd.Auth;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
+import io.etcd.jetcd.api.KVGrpc;
 import io.etcd.jetcd.auth.Permission;
+import io.grpc.HandlerRegistry;
+import io.grpc.Metadata;
+import io.grpc.Server;
+import io.grpc.ServerCall;
+import io.grpc.ServerMethodDefinition;
+import io.grpc.Status;
+import io.grpc.netty.NettyServerBuilder;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.apache.zookeeper.ZooKeeper;
+import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -68,6 +79,34 @@ class DoctorQuorumsTest {
 
     private static ByteSequence bytes(String text) {
         return ByteSequence.from(text, UTF_8);
+    }
+
+    /** The second member rejects every call as a learner of etcd 3.6 does. */
+    @Test
+    void etcdLearner_doesNotFailTheChecksOfTheCluster(EtcdServer etcd) throws Exception {
+        Server learner = NettyServerBuilder.forAddress(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0))
+                .fallbackHandlerRegistry(new HandlerRegistry() {
+                    @Override
+                    public ServerMethodDefinition<?, ?> lookupMethod(String method, @Nullable String authority) {
+                        return ServerMethodDefinition.create(KVGrpc.getRangeMethod(), (call, headers) -> {
+                            call.close(
+                                    Status.FAILED_PRECONDITION.withDescription(
+                                            "etcdserver: rpc not supported for learner"),
+                                    new Metadata());
+                            return new ServerCall.Listener<>() {};
+                        });
+                    }
+                })
+                .build()
+                .start();
+        try {
+            DoctorRun.ofLocks("etcd://127.0.0.1:" + learner.getPort() + "," + etcd.address())
+                    .has("ok", "rights")
+                    .has("ok", "alarms")
+                    .has("warning", "members");
+        } finally {
+            learner.shutdownNow();
+        }
     }
 
     @Test

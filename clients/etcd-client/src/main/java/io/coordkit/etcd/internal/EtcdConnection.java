@@ -7,7 +7,6 @@ import io.coordkit.config.internal.TlsKeys;
 import io.coordkit.config.internal.TlsSettings;
 import io.coordkit.internal.classpath.VersionConflict;
 import io.coordkit.internal.logging.LogText;
-import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.grpc.CallOptions;
@@ -18,8 +17,8 @@ import io.grpc.MethodDescriptor;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
@@ -63,6 +62,11 @@ public final class EtcdConnection {
         if (!address.tls()) {
             TlsKeys.refuse(settings, keyStart, address.toString(), "make the URI begin with etcds instead of etcd");
         }
+        List<ClientInterceptor> interceptors =
+                new ArrayList<>(List.of(new Deadlines(), new DirectAnswers(), new WrongSchemeHint(address)));
+        if (account.user().isPresent()) {
+            interceptors.add(new SharedLogin(account)); // the last one runs first, so logins pass the others too
+        }
         ClientBuilder builder = Client.builder()
                 .endpoints(address.endpoints())
                 .waitForReady(false)
@@ -72,11 +76,7 @@ public final class EtcdConnection {
                 .keepaliveWithoutCalls(false) // etcd closes the connections of idle clients that ping
                 .retryDelay(RETRY_MILLIS)
                 .retryMaxDelay(RETRY_MILLIS * 10)
-                .interceptors(List.of(new Deadlines(), new DirectAnswers(), new WrongSchemeHint(address)));
-        account.user()
-                .ifPresent(user -> builder.user(bytes(user))
-                        .password(bytes(account.password().orElseThrow()))
-                        .authInterceptors(new CurrentPassword(account)));
+                .interceptors(interceptors);
         if (address.tls()) {
             builder.sslContext(context(tls));
         }
@@ -92,10 +92,6 @@ public final class EtcdConnection {
         } catch (SSLException e) {
             throw new ConfigurationException("ca or keystore cannot be used for etcd: " + LogText.brief(e), e);
         }
-    }
-
-    private static ByteSequence bytes(String text) {
-        return ByteSequence.from(text, StandardCharsets.UTF_8);
     }
 
     /**

@@ -7,28 +7,17 @@ import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.logging.LogText;
 import io.etcd.jetcd.common.exception.ErrorCode;
 import io.etcd.jetcd.common.exception.EtcdException;
+import io.etcd.jetcd.support.Errors;
 import io.grpc.Status;
 import java.time.Duration;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.TimeoutException;
-import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /** Interprets the failures of calls to etcd. */
 public final class EtcdFailures {
     private EtcdFailures() {}
-
-    /** Makes a call once. If the client library throws an exception, the returned future fails with it. */
-    public static <T> CompletableFuture<T> send(Supplier<CompletableFuture<T>> call) {
-        try {
-            return call.get();
-        } catch (EtcdException | RejectedExecutionException | IllegalStateException | LinkageError e) {
-            return CompletableFuture.failedFuture(e);
-        }
-    }
 
     /**
      * Returns the exception for a failed call: {@link LeaseGone}, a {@link ConfigurationException} if the versions of
@@ -67,12 +56,16 @@ public final class EtcdFailures {
                 : "";
     }
 
-    /** Returns whether the call had no answer, so that another member of the cluster may answer it. */
+    /** Returns whether a retry may succeed: at another member of the cluster, or with the token of a new login. */
     public static boolean mayBeBetterElsewhere(Throwable failure) {
         return switch (code(root(failure))) {
             case UNAVAILABLE, DEADLINE_EXCEEDED, CANCELLED -> true;
-            default -> root(failure) instanceof TimeoutException;
+            default -> root(failure) instanceof TimeoutException || isTokenRejected(Status.fromThrowable(failure));
         };
+    }
+
+    static boolean isTokenRejected(Status status) {
+        return Errors.isInvalidTokenError(status) || Errors.isAuthStoreExpired(status);
     }
 
     /** Returns whether the connection has ended the call, because it had no answer for several seconds. */
@@ -119,7 +112,7 @@ public final class EtcdFailures {
         }
         Status status = Status.fromThrowable(failure);
         Throwable cause = status.getCause();
-        // jetcd reports every failed login like this, even if the cause is the network.
+        // Every failed login is reported like this, even if the cause is the network.
         return status.getCode() == Status.Code.UNAUTHENTICATED && cause != null ? code(cause) : status.getCode();
     }
 

@@ -1,6 +1,7 @@
 package io.coordkit.id.etcd;
 
 import io.coordkit.BackendUnreachableException;
+import io.coordkit.etcd.internal.EtcdCalls;
 import io.coordkit.etcd.internal.EtcdFailures;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
@@ -20,6 +21,8 @@ import java.util.function.Supplier;
  */
 record EtcdIdCalls(Duration pause, Duration limit) {
     private static final int MAX_IN_FLIGHT = 3;
+    /** How often a call is sent again after a member has failed it, for example because that member stops. */
+    private static final int RETRIES = 2;
 
     /**
      * Returns the answer to a call. If the call fails, {@link EtcdFailures#explain} gives the exception.
@@ -32,7 +35,7 @@ record EtcdIdCalls(Duration pause, Duration limit) {
         long end = System.nanoTime() + limit.toNanos();
         while (true) {
             if (attempts.tryAcquire()) {
-                send(call, answer, attempts);
+                send(call, answer, attempts, RETRIES);
             }
             try {
                 return answer.get(Math.min(pause.toNanos(), end - System.nanoTime()), TimeUnit.NANOSECONDS);
@@ -49,12 +52,15 @@ record EtcdIdCalls(Duration pause, Duration limit) {
         }
     }
 
-    private static <T> void send(Supplier<CompletableFuture<T>> call, CompletableFuture<T> answer, Semaphore attempts) {
-        var unused = EtcdFailures.send(call).whenComplete((result, failure) -> {
+    private static <T> void send(
+            Supplier<CompletableFuture<T>> call, CompletableFuture<T> answer, Semaphore attempts, int retries) {
+        var unused = EtcdCalls.send(call).whenComplete((result, failure) -> {
             if (failure == null) {
                 answer.complete(result);
             } else if (EtcdFailures.isPastDeadline(failure)) {
                 attempts.release();
+            } else if (retries > 0 && !answer.isDone() && EtcdFailures.mayBeBetterElsewhere(failure)) {
+                send(call, answer, attempts, retries - 1);
             } else {
                 answer.completeExceptionally(failure);
             }

@@ -1,6 +1,7 @@
 package io.coordkit.id.etcd;
 
 import io.coordkit.config.internal.KeyPrefix;
+import io.coordkit.etcd.internal.EtcdCalls;
 import io.coordkit.etcd.internal.EtcdFailures;
 import io.coordkit.id.WorkerGuarantee;
 import io.coordkit.id.WorkerGuarantees;
@@ -227,7 +228,7 @@ final class EtcdWorkers implements WorkerRecords {
     private void revokeLease(String owner) {
         Long lease = leases.remove(owner);
         if (lease != null) {
-            var unused = client.getLeaseClient().revoke(lease);
+            var unused = EtcdCalls.send(() -> client.getLeaseClient().revoke(lease));
         }
     }
 

@@ -5,6 +5,7 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import io.coordkit.ConfigurationException;
 import io.coordkit.ctl.doctor.ConfiguredStore.Use;
 import io.coordkit.etcd.internal.EtcdAddress;
+import io.coordkit.etcd.internal.EtcdCalls;
 import io.coordkit.etcd.internal.EtcdConnection;
 import io.coordkit.etcd.internal.EtcdFailures;
 import io.coordkit.etcd.internal.EtcdVersion;
@@ -42,7 +43,7 @@ final class EtcdChecks {
             list.check(
                     "alarms",
                     "etcd has no alarm",
-                    () -> list.await(etcd.getMaintenanceClient().listAlarms())
+                    () -> list.await(EtcdCalls.send(etcd.getMaintenanceClient()::listAlarms))
                             .getAlarms()
                             .forEach(
                                     alarm -> list.problem(
@@ -50,7 +51,7 @@ final class EtcdChecks {
                                             "Remove its cause, for NOSPACE with etcdctl compact and defrag. Then run etcdctl alarm disarm")));
             list.check("compaction", "", () -> EtcdHistory.USUAL.check(etcd.getKVClient(), bytes(keys), list));
             list.check("members", "The cluster survives the loss of one member", () -> {
-                long voting = list.await(etcd.getClusterClient().listMember()).getMembers().stream()
+                long voting = list.await(EtcdCalls.send(etcd.getClusterClient()::listMember)).getMembers().stream()
                         .filter(member -> !member.isLearner())
                         .count();
                 if (voting < 3) {
@@ -91,14 +92,14 @@ final class EtcdChecks {
         long deadline = System.nanoTime() + list.timeout().toNanos();
         while (true) {
             try {
-                list.await(etcd.getKVClient()
+                list.await(EtcdCalls.send(() -> etcd.getKVClient()
                         .get(
                                 bytes(keys),
                                 GetOption.builder()
                                         .isPrefix(true)
                                         .withKeysOnly(true)
                                         .withLimit(1)
-                                        .build()));
+                                        .build())));
                 list.ok("etcd accepts the account");
                 return;
             } catch (ExecutionException e) {
@@ -123,11 +124,11 @@ final class EtcdChecks {
                 .mapToObj(number -> Op.put(bytes(keys + "doctor/" + number), ByteSequence.EMPTY, PutOption.DEFAULT))
                 .toArray(Op[]::new);
         try {
-            list.await(etcd.getKVClient()
+            list.await(EtcdCalls.send(() -> etcd.getKVClient()
                     .txn()
                     .If(new Cmp(bytes(keys), Cmp.Op.LESS, CmpTarget.version(0)))
                     .Then(writes)
-                    .commit());
+                    .commit()));
         } catch (ExecutionException e) {
             Throwable cause = e.getCause() == null ? e : e.getCause();
             if (EtcdFailures.isTooLarge(cause)) {

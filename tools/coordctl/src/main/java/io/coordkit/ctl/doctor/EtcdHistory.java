@@ -1,5 +1,6 @@
 package io.coordkit.ctl.doctor;
 
+import io.coordkit.etcd.internal.EtcdCalls;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KV;
 import io.etcd.jetcd.options.GetOption;
@@ -23,7 +24,8 @@ record EtcdHistory(long firstRevisions, long mostRevisions) {
     /** @param key any key that the account may read */
     void check(KV etcd, ByteSequence key, Checklist list)
             throws InterruptedException, ExecutionException, TimeoutException {
-        long latest = list.await(etcd.get(key)).getHeader().getRevision();
+        long latest =
+                list.await(EtcdCalls.send(() -> etcd.get(key))).getHeader().getRevision();
         if (latest > mostRevisions && isKept(etcd, key, latest - mostRevisions, list)) {
             list.warn(
                     "etcd keeps more than " + mostRevisions + " revisions" + RISK,
@@ -42,7 +44,8 @@ record EtcdHistory(long firstRevisions, long mostRevisions) {
     private static boolean isKept(KV etcd, ByteSequence key, long revision, Checklist list)
             throws InterruptedException, ExecutionException, TimeoutException {
         try {
-            list.await(etcd.get(key, GetOption.builder().withRevision(revision).build()));
+            list.await(EtcdCalls.send(() ->
+                    etcd.get(key, GetOption.builder().withRevision(revision).build())));
             return true;
         } catch (ExecutionException e) {
             if (Status.fromThrowable(e).getCode() == Status.Code.OUT_OF_RANGE) {
