@@ -80,6 +80,14 @@ public interface Candidacy {
     }
 
     /**
+     * As {@link #keepFor}, for the rest of the minimum time of a lock that its holder has released. Only
+     * {@link #abandon} follows this call. A backend overrides it if it can use the knowledge that nobody holds the lock.
+     */
+    default CompletionStage<Renewal> keepAfterRelease(Duration time) {
+        return keepFor(time);
+    }
+
+    /**
      * Asks the store whether a lock with a lease was lost, and changes nothing. Such a lock is never renewed, so no
      * renewal can report its loss. The client calls this method instead, after each third of the TTL. The call may
      * overlap with any other call of this request.

@@ -10,7 +10,6 @@ import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.kv.TxnResponse;
 import io.etcd.jetcd.options.LeaseOption;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -90,7 +89,7 @@ class EtcdAdmin implements AdminBackend {
 
     final CompletableFuture<LockStatus> status(String name, KeyValue holder, long grant, int waiters) {
         boolean revoked = EtcdTransactions.revocation(holder).isPresent();
-        String owner = revoked ? "released by force" : holder.getValue().toString(StandardCharsets.UTF_8);
+        String owner = revoked ? "released by force" : EtcdMinimumNote.clientOf(holder);
         return calls.call(
                         "lease query", () -> client.getLeaseClient().timeToLive(holder.getLease(), LeaseOption.DEFAULT))
                 .thenApply(lease -> new LockStatus(

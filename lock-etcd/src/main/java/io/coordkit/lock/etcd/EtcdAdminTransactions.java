@@ -16,7 +16,7 @@ import io.etcd.jetcd.options.GetOption.SortTarget;
 import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CompletableFuture;
 
-/** The calls to etcd that only the tools for operators make. Thread-safe. */
+/** The calls to etcd that inspect locks, mostly for the tools of operators. Thread-safe. */
 final class EtcdAdminTransactions {
     private final KV kv;
 

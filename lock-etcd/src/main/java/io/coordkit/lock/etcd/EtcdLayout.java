@@ -36,8 +36,9 @@ import java.util.HexFormat;
  * </table>
  *
  * <p>The key of a candidate belongs to its lease, so it is deleted when the lease ends. Its value is the client's name
- * from {@link io.coordkit.lock.spi.ClientNames}. After a forced release, the value is {@code !REASON}. The length
- * before the name separates the candidates of the lock {@code a} from those of the lock {@code a/b}.
+ * from {@link io.coordkit.lock.spi.ClientNames}, and an {@link EtcdMinimumNote} may follow. After a forced release, the
+ * value is {@code !REASON}. The length before the name separates the candidates of the lock {@code a} from those of the
+ * lock {@code a/b}.
  *
  * @param root the beginning of all keys: {@code ck/}, or {@code shop/ck/} if the setting {@code key-prefix} is
  *     {@code shop}

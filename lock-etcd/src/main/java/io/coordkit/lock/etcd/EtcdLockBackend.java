@@ -20,6 +20,7 @@ import io.coordkit.lock.spi.Renewal;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.options.GetOption;
 import java.time.Duration;
+import java.time.InstantSource;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -63,17 +64,22 @@ final class EtcdLockBackend implements LockBackend {
     private final EtcdTransactions transactions;
     private final Runnable onClose;
     private final LongSupplier ticker;
+    private final InstantSource wallClock;
+    private final EtcdOverdueKeys overdueKeys;
     private final EtcdRenewals renewals;
     private final TryGate tries;
     private final Map<Duration, EtcdSession> open = new ConcurrentHashMap<>();
     private final Set<EtcdSession> sessions = ConcurrentHashMap.newKeySet();
     private final Set<EtcdRequest> requests = ConcurrentHashMap.newKeySet();
 
-    private EtcdLockBackend(Client client, EtcdLayout layout, Runnable onClose, LongSupplier ticker) {
+    private EtcdLockBackend(
+            Client client, EtcdLayout layout, Runnable onClose, LongSupplier ticker, InstantSource wallClock) {
         this.client = client;
         this.transactions = new EtcdTransactions(client.getKVClient(), layout, ClientNames.next());
         this.onClose = onClose;
         this.ticker = ticker;
+        this.wallClock = wallClock;
+        this.overdueKeys = new EtcdOverdueKeys(client, transactions, wallClock);
         this.tries = new TryGate(ticker);
         this.renewals = new EtcdRenewals(transactions);
     }
@@ -84,7 +90,7 @@ final class EtcdLockBackend implements LockBackend {
         EtcdLayout layout = EtcdLayout.of(settings);
         try {
             return EtcdConnection.open(address, settings, "", client -> {
-                EtcdLockBackend backend = over(client, layout, client::close, System::nanoTime);
+                EtcdLockBackend backend = over(client, layout, client::close, System::nanoTime, InstantSource.system());
                 EtcdVersion.check(client, address, log::warn);
                 return backend;
             });
@@ -95,7 +101,7 @@ final class EtcdLockBackend implements LockBackend {
 
     /** Returns a backend whose keys have no prefix. */
     static EtcdLockBackend over(Client client, Runnable onClose, LongSupplier ticker) {
-        return over(client, EtcdLayout.DEFAULT, onClose, ticker);
+        return over(client, EtcdLayout.DEFAULT, onClose, ticker, InstantSource.system());
     }
 
     /**
@@ -103,9 +109,10 @@ final class EtcdLockBackend implements LockBackend {
      *
      * @throws BackendUnreachableException if no majority answers
      */
-    static EtcdLockBackend over(Client client, EtcdLayout layout, Runnable onClose, LongSupplier ticker) {
+    static EtcdLockBackend over(
+            Client client, EtcdLayout layout, Runnable onClose, LongSupplier ticker, InstantSource wallClock) {
         return VersionConflict.explaining(() -> {
-            EtcdLockBackend backend = new EtcdLockBackend(client, layout, onClose, ticker);
+            EtcdLockBackend backend = new EtcdLockBackend(client, layout, onClose, ticker, wallClock);
             GetOption count = GetOption.builder().withCountOnly(true).build();
             try {
                 var unused = new EtcdLockCalls(START_LIMIT)
@@ -158,6 +165,14 @@ final class EtcdLockBackend implements LockBackend {
 
     long now() {
         return ticker.getAsLong();
+    }
+
+    InstantSource wallClock() {
+        return wallClock;
+    }
+
+    EtcdOverdueKeys overdueKeys() {
+        return overdueKeys;
     }
 
     TryGate tries() {
@@ -226,6 +241,7 @@ final class EtcdLockBackend implements LockBackend {
 
     @Override
     public void close() {
+        overdueKeys.close();
         requests.forEach(request -> request.watch().stop());
         CompletableFuture<?>[] revoked =
                 sessions.stream().map(EtcdSession::close).toArray(CompletableFuture<?>[]::new);

@@ -5,6 +5,7 @@ import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.LockBackendProvider;
 import io.etcd.jetcd.Client;
 import java.net.URI;
+import java.time.InstantSource;
 import java.util.Optional;
 import java.util.Set;
 
@@ -30,7 +31,8 @@ class EtcdLockProvider implements LockBackendProvider {
     @Override
     public Optional<LockBackend> using(Object client, Settings settings) {
         return client instanceof Client etcd
-                ? Optional.of(EtcdLockBackend.over(etcd, EtcdLayout.of(settings), () -> {}, System::nanoTime))
+                ? Optional.of(EtcdLockBackend.over(
+                        etcd, EtcdLayout.of(settings), () -> {}, System::nanoTime, InstantSource.system()))
                 : Optional.empty();
     }
 }

@@ -6,11 +6,13 @@ import io.coordkit.lock.spi.Renewal;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KeyValue;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the key of a held mutex without renewals. For each new end, the key moves to a new lease of etcd that nobody
@@ -26,6 +28,8 @@ import java.util.concurrent.ConcurrentHashMap;
  *
  * <p>None of these calls needs the client's shared lease, which may have expired long ago. If the answer to the request
  * for a lease is lost, that lease stays in etcd until its time is over. It has no key, and blocks nothing.
+ *
+ * <p>A restart or election of etcd prolongs the lease. {@link EtcdOverdueKeys} makes up for that.
  *
  * <p>Never call {@link #keepFor} before the previous call has succeeded or failed.
  */
@@ -48,11 +52,19 @@ final class EtcdOwnLease {
         this.changedAt = createdAt;
     }
 
-    /** Lets etcd delete the key after the given time, unless the key is gone or was released by force. */
-    CompletableFuture<Renewal> keepFor(Duration time) {
-        return session.grant(time).thenCompose(lease -> {
+    /**
+     * Lets etcd delete the key after the given time, unless the key is gone or was released by force.
+     *
+     * @param minimumEnd that end by the wall clock, if the holder has released the lock; otherwise null
+     */
+    CompletableFuture<Renewal> keepFor(Duration time, @Nullable Instant minimumEnd) {
+        return session.grant(time).thenCompose(granted -> {
+            long lease = granted.getID();
+            String note = minimumEnd == null
+                    ? ""
+                    : new EtcdMinimumNote(granted.getHeader().getRaftTerm(), minimumEnd).encode();
             leases.add(lease);
-            return moveTo(lease)
+            return moveTo(lease, note)
                     .exceptionallyCompose(EtcdOwnLease::tooLate)
                     // A key that was released by force may belong to the new lease. So only release() revokes it.
                     .thenCompose(lost -> lost.isPresent()
@@ -62,10 +74,10 @@ final class EtcdOwnLease {
     }
 
     /** Returns empty if the key now belongs to the lease, and otherwise why the lock is lost. */
-    private CompletableFuture<Optional<String>> moveTo(long lease) {
+    private CompletableFuture<Optional<String>> moveTo(long lease, String note) {
         long expected = changedAt;
         return session.calls()
-                .call("lease", () -> etcd.move(key, createdAt, expected, lease))
+                .call("lease", () -> etcd.move(key, createdAt, expected, lease, note))
                 .thenCompose(reply -> {
                     List<KeyValue> found = reply.getGetResponses().get(0).getKvs();
                     Optional<String> lost = EtcdRenewals.whyLost(createdAt, found);
@@ -75,7 +87,7 @@ final class EtcdOwnLease {
                     changedAt = found.get(0).getModRevision();
                     return found.get(0).getLease() == lease
                             ? CompletableFuture.completedFuture(lost)
-                            : moveTo(lease); // an earlier move had taken effect without an answer
+                            : moveTo(lease, note); // an earlier move had taken effect without an answer
                 });
     }
 

@@ -1,5 +1,6 @@
 package io.coordkit.lock.etcd;
 
+import io.coordkit.etcd.internal.EtcdCalls;
 import io.coordkit.lock.etcd.QueueProtocol.Position;
 import io.coordkit.lock.etcd.QueueProtocol.Predecessor;
 import io.coordkit.lock.spi.Renewal;
@@ -7,6 +8,7 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.KeyValue;
 import io.etcd.jetcd.kv.TxnResponse;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -141,7 +143,7 @@ final class EtcdQueueEntry {
 
     private CompletableFuture<TxnResponse> put(long lease) {
         unansweredPuts.incrementAndGet();
-        return queue.put(lease).thenApply(reply -> {
+        return EtcdCalls.send(() -> queue.put(lease)).thenApply(reply -> {
             unansweredPuts.decrementAndGet();
             return reply;
         });
@@ -158,20 +160,20 @@ final class EtcdQueueEntry {
     // ---- leases without renewals ------------------------------------------------------------------------------------
 
     /** Keeps the key of a held mutex without renewals. Do not call {@link #request} after {@link #hasOwnLease}. */
-    CompletableFuture<Renewal> keepFor(Duration time) {
+    CompletableFuture<Renewal> keepFor(Duration time, @Nullable Instant minimumEnd) {
         EtcdOwnLease own = state().ownLease();
         if (own != null) {
-            return keepFor(own, time);
+            return keepFor(own, time, minimumEnd);
         }
         return preventLatePuts().thenCompose(prevented -> {
             EtcdOwnLease first = new EtcdOwnLease(etcd, session, key(), revision());
             become(Stage.QUEUED, revision(), first);
-            return keepFor(first, time);
+            return keepFor(first, time, minimumEnd);
         });
     }
 
-    private CompletableFuture<Renewal> keepFor(EtcdOwnLease own, Duration time) {
-        return own.keepFor(time).thenApply(renewal -> {
+    private CompletableFuture<Renewal> keepFor(EtcdOwnLease own, Duration time, @Nullable Instant minimumEnd) {
+        return own.keepFor(time, minimumEnd).thenApply(renewal -> {
             if (renewal instanceof Renewal.Extended) {
                 become(Stage.OWN_LEASE, revision(), own);
             }

@@ -10,6 +10,7 @@ import io.coordkit.lock.spi.Candidacy;
 import io.coordkit.lock.spi.Renewal;
 import io.etcd.jetcd.Watch;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -99,8 +100,24 @@ final class EtcdRequest implements Candidacy {
                                 rivals,
                                 rivals.exclusive(),
                                 () -> backend.isRequested(this, rivals.prefix()),
-                                this::request)
+                                () -> request().thenApply(this::checkHolderIfBusy))
                 : request();
+    }
+
+    /** A caller that does not wait never sees the lease that the holder is about to take. */
+    private Answer checkHolderIfBusy(Answer answer) {
+        if (answer instanceof Answer.Pending && holder().queue() instanceof MutexProtocol) {
+            backend.overdueKeys().checkSoon(rivals.prefix());
+        }
+        return answer;
+    }
+
+    private CompletableFuture<Position> passOverdueKey(EtcdQueueEntry own, Position position) {
+        return position.predecessor()
+                .filter(Predecessor::isChanged)
+                .map(ahead -> backend.overdueKeys().check(ahead.key()))
+                .orElseGet(() -> CompletableFuture.completedFuture(false))
+                .thenCompose(gone -> gone ? own.request() : CompletableFuture.completedFuture(position));
     }
 
     private CompletableFuture<Answer> ask(long calledAt, int leasesLeft) {
@@ -123,7 +140,7 @@ final class EtcdRequest implements Candidacy {
         long askedAt = holds ? waitedAt : calledAt;
         CompletableFuture<Position> position = holds
                 ? CompletableFuture.completedFuture(new Position(own.revision(), Optional.empty(), own.revision()))
-                : own.request();
+                : own.request().thenCompose(found -> passOverdueKey(own, found));
         CompletableFuture<Void> alive = session.refresh().exceptionally(failure -> null);
         return position.thenCombine(alive, (found, checked) -> answer(own, found, askedAt, calledAt))
                 .exceptionallyCompose(failure -> {
@@ -144,7 +161,7 @@ final class EtcdRequest implements Candidacy {
      */
     private CompletableFuture<Answer> askAfterLease(EtcdQueueEntry last, long calledAt, int leasesLeft) {
         Duration time = Duration.ofNanos(Math.max(ttl.toNanos(), keptUntil - calledAt));
-        return last.keepFor(time).thenCompose(renewal -> {
+        return last.keepFor(time, null).thenCompose(renewal -> {
             if (renewal instanceof Renewal.Extended) {
                 return CompletableFuture.<Answer>completedFuture(new Answer.Granted(last.revision(), ttl));
             }
@@ -207,8 +224,17 @@ final class EtcdRequest implements Candidacy {
 
     @Override
     public CompletionStage<Renewal> keepFor(Duration time) {
+        return keepFor(time, null);
+    }
+
+    @Override
+    public CompletionStage<Renewal> keepAfterRelease(Duration time) {
+        return keepFor(time, backend.wallClock().instant().plus(time));
+    }
+
+    private CompletionStage<Renewal> keepFor(Duration time, @Nullable Instant minimumEnd) {
         long end = backend.now() + time.toNanos();
-        return holder().keepFor(time).thenApply(renewal -> {
+        return holder().keepFor(time, minimumEnd).thenApply(renewal -> {
             keptUntil = end;
             return renewal;
         });
@@ -224,6 +250,13 @@ final class EtcdRequest implements Candidacy {
         watch.stop();
         backend.remove(this);
         EtcdQueueEntry last = entry.get();
-        return last == null ? CompletableFuture.completedFuture(null) : last.remove();
+        if (last == null) {
+            return CompletableFuture.completedFuture(null);
+        }
+        return last.remove().whenComplete((removed, failure) -> {
+            if (failure != null && last.hasOwnLease()) {
+                backend.overdueKeys().releaseLater(last);
+            }
+        });
     }
 }

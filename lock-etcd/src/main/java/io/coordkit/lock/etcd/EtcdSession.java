@@ -1,5 +1,6 @@
 package io.coordkit.lock.etcd;
 
+import io.coordkit.etcd.internal.EtcdCalls;
 import io.coordkit.etcd.internal.EtcdFailures;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.Lease;
@@ -111,17 +112,16 @@ final class EtcdSession {
      * Requests another lease, which is independent of this session. etcd deletes its keys after the given time. Leases
      * from answers that come too late are revoked.
      */
-    CompletableFuture<Long> grant(Duration time) {
-        Queue<CompletableFuture<Long>> attempts = new ConcurrentLinkedQueue<>();
+    CompletableFuture<LeaseGrantResponse> grant(Duration time) {
+        Queue<CompletableFuture<LeaseGrantResponse>> attempts = new ConcurrentLinkedQueue<>();
         return calls.call("lease", () -> {
-                    CompletableFuture<Long> attempt =
-                            leases.grant(seconds(time)).thenApply(LeaseGrantResponse::getID);
+                    CompletableFuture<LeaseGrantResponse> attempt = leases.grant(seconds(time));
                     attempts.add(attempt);
                     return attempt;
                 })
                 .whenComplete((chosen, failure) -> attempts.forEach(attempt -> {
-                    var unused = attempt.thenCompose(
-                            id -> id.equals(chosen) ? CompletableFuture.completedFuture(null) : revoke(id));
+                    var unused = attempt.thenCompose(reply ->
+                            reply.equals(chosen) ? CompletableFuture.completedFuture(null) : revoke(reply.getID()));
                 }));
     }
 
@@ -258,6 +258,6 @@ final class EtcdSession {
         if (gone || !lease.isDone() || !entries.compareAndSet(0, REVOKED)) {
             return CompletableFuture.completedFuture(null);
         }
-        return lease.thenCompose(leases::revoke).thenAccept(reply -> {});
+        return lease.thenCompose(id -> EtcdCalls.send(() -> leases.revoke(id))).thenAccept(reply -> {});
     }
 }

@@ -119,7 +119,7 @@ final class EtcdTransactions {
     }
 
     /**
-     * Succeeds if the candidate's key and the key ahead of it both still exist. Otherwise reads the same as
+     * Succeeds if the candidate's key still exists, and the key ahead of it is unchanged. Otherwise reads the same as
      * {@link #newest}.
      *
      * @param withSuccessors whether a second result then has the {@link #successors}
@@ -129,7 +129,7 @@ final class EtcdTransactions {
         Op newest = Op.get(
                 keys.candidates(), newestTwo().withMaxCreateRevision(revision).build());
         return kv.txn()
-                .If(createdAt(keys.own(), revision), createdAt(before.key(), before.revision()))
+                .If(createdAt(keys.own(), revision), changedAt(before.key(), before.changedAt()))
                 .Else(
                         withSuccessors
                                 ? new Op[] {newest, Op.get(keys.candidates(), oldestAfter(revision))}
@@ -137,11 +137,15 @@ final class EtcdTransactions {
                 .commit();
     }
 
-    /** Moves a key to another lease, if it was created and last changed at the given revisions. Then reads the key. */
-    CompletableFuture<TxnResponse> move(ByteSequence key, long createdAt, long changedAt, long lease) {
+    /**
+     * Moves a key to another lease, if it was created and last changed at the given revisions. Then reads the key.
+     *
+     * @param note what follows the client's name in the key's value
+     */
+    CompletableFuture<TxnResponse> move(ByteSequence key, long createdAt, long changedAt, long lease, String note) {
         return kv.txn()
                 .If(createdAt(key, createdAt), changedAt(key, changedAt))
-                .Then(putUnder(lease, key, client), Op.get(key, GetOption.DEFAULT))
+                .Then(putUnder(lease, key, client.concat(EtcdLayout.bytes(note))), Op.get(key, GetOption.DEFAULT))
                 .Else(Op.get(key, GetOption.DEFAULT))
                 .commit();
     }
@@ -262,6 +266,10 @@ final class EtcdTransactions {
                 });
     }
 
+    CompletableFuture<GetResponse> get(ByteSequence key) {
+        return kv.get(key);
+    }
+
     /** Reads whether a key with this prefix exists. The read is linearizable, like all others. */
     CompletableFuture<Boolean> exists(String prefix) {
         return kv.get(EtcdLayout.bytes(prefix), anyKey())
@@ -292,6 +300,14 @@ final class EtcdTransactions {
     CompletableFuture<TxnResponse> delete(ByteSequence key, long createdAt) {
         return kv.txn()
                 .If(createdAt(key, createdAt))
+                .Then(Op.delete(key, DeleteOption.DEFAULT))
+                .commit();
+    }
+
+    /** Deletes the key of a candidate if it was last changed at the given revision. */
+    CompletableFuture<TxnResponse> deleteUnchanged(ByteSequence key, long changedAt) {
+        return kv.txn()
+                .If(changedAt(key, changedAt))
                 .Then(Op.delete(key, DeleteOption.DEFAULT))
                 .commit();
     }

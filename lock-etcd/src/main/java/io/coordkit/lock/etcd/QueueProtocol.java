@@ -26,13 +26,19 @@ abstract class QueueProtocol {
      *
      * @param key its key
      * @param revision the revision of etcd at which the key was created
-     * @param isChanged whether the key was written again. It may then belong to another lease than its name says. Reads
-     *     without values need not report a key's lease
+     * @param changedAt the revision at which the key was last written
      */
-    record Predecessor(ByteSequence key, long revision, boolean isChanged) {
+    record Predecessor(ByteSequence key, long revision, long changedAt) {
         static Predecessor of(KeyValue entry) {
-            return new Predecessor(
-                    entry.getKey(), entry.getCreateRevision(), entry.getModRevision() != entry.getCreateRevision());
+            return new Predecessor(entry.getKey(), entry.getCreateRevision(), entry.getModRevision());
+        }
+
+        /**
+         * Whether the key was written again. It may then belong to another lease than its name says. Reads without
+         * values need not report a key's lease.
+         */
+        boolean isChanged() {
+            return changedAt != revision;
         }
     }
 

@@ -96,6 +96,14 @@ final class EtcdInspector implements AutoCloseable {
         }
     }
 
+    /** Begins the countdown of a lease again, as an election does. Does nothing if the lease has ended. */
+    void restartCountdown(long lease) {
+        client.getLeaseClient()
+                .keepAliveOnce(lease)
+                .exceptionally(ended -> null)
+                .join();
+    }
+
     void revoke(long lease) {
         client.getLeaseClient().revoke(lease).join();
     }

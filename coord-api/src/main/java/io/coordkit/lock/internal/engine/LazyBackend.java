@@ -183,6 +183,11 @@ final class LazyBackend implements LockBackend {
         }
 
         @Override
+        public CompletionStage<Renewal> keepAfterRelease(Duration time) {
+            return standing().thenCompose(known -> known.keepAfterRelease(time));
+        }
+
+        @Override
         public CompletionStage<Optional<String>> poll() {
             return standing().thenCompose(Candidacy::poll);
         }

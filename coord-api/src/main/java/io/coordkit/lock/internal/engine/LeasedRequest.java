@@ -111,7 +111,7 @@ final class LeasedRequest implements Candidacy {
     }
 
     private CompletionStage<Void> abandonAfter(Duration rest) {
-        return candidacy.keepFor(rest).thenCompose(kept -> {
+        return candidacy.keepAfterRelease(rest).thenCompose(kept -> {
             if (kept instanceof Renewal.Gone) { // for example, an operator has released the lock by force
                 return candidacy.abandon();
             }
