@@ -112,9 +112,10 @@ final class EtcdRequest implements Candidacy {
         return answer;
     }
 
+    /** The keys of this client need no check, because it releases them in time. */
     private CompletableFuture<Position> passOverdueKey(EtcdQueueEntry own, Position position) {
         return position.predecessor()
-                .filter(Predecessor::isChanged)
+                .filter(ahead -> ahead.isChanged() && !backend.owns(EtcdLayout.leaseOf(ahead.key())))
                 .map(ahead -> backend.overdueKeys().check(ahead.key()))
                 .orElseGet(() -> CompletableFuture.completedFuture(false))
                 .thenCompose(gone -> gone ? own.request() : CompletableFuture.completedFuture(position));
