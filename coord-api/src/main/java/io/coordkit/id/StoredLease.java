@@ -98,7 +98,7 @@ final class StoredLease implements WorkerLease {
                     ? "it expired, and another generator has used the number since"
                     : "it expired, and another generator has the number now";
             throw lost(lost);
-        } else if (entry.usedUntil().isAfter(found.reservedUntil()) || isRaised(found)) {
+        } else if (mayHaveBeenTaken(read, entry) || isRaised(found)) {
             // The store may have lost a newer record. Another generator may have used the worker ID in the meantime.
             from = later(from, entry.usedUntil().plusMillis(1));
         }
@@ -142,14 +142,24 @@ final class StoredLease implements WorkerLease {
      */
     private boolean free(Instant lastUsed) {
         Records read = source.call(tag, () -> records.read(tag, worker, length));
-        @Nullable WorkerRecord found = read.entry(worker).map(Entry::record).orElse(null);
-        if (found == null || !found.owner().equals(owner)) {
+        @Nullable Entry entry = read.entry(worker).orElse(null);
+        if (entry == null || !entry.record().owner().equals(owner)) {
             return true;
         }
+        WorkerRecord found = entry.record();
         // The stored time must not be before the latest time that an earlier owner may have put into an ID.
-        WorkerRecord free = new WorkerRecord(
-                WorkerRecord.NOBODY, later(lastUsed, isRaised(found) ? found.reservedUntil() : from.minusMillis(1)));
+        Instant ofOthers = mayHaveBeenTaken(read, entry) || isRaised(found) ? entry.usedUntil() : from.minusMillis(1);
+        WorkerRecord free = new WorkerRecord(WorkerRecord.NOBODY, later(lastUsed, ofOthers));
         return source.call(tag, () -> records.replace(tag, worker, found, free, read.now(), length));
+    }
+
+    /**
+     * Whether the store may have lost the record of a later owner. There can be none before this lease has expired. So a
+     * failover that is shorter than the rest of the lease delays no ID.
+     */
+    private boolean mayHaveBeenTaken(Records read, Entry own) {
+        return own.usedUntil().isAfter(own.record().reservedUntil())
+                && read.now().isAfter(window.until());
     }
 
     /** Whether the store has reserved more than this owner asked for; see {@link WorkerRecords#replace}. */

@@ -17,8 +17,11 @@ public interface CounterSource {
     /**
      * Allocates a range, and first raises a counter that is not above {@code last}. Empty if the allocator has no such
      * operation. A range that was reserved earlier can still be lower, so call {@link UsedIds#allocateAbove}.
+     *
+     * @param limit the first ID that the caller cannot issue. A counter that skips IDs after a failover skips at most a
+     *     tenth of those that are left below it
      */
-    default Optional<IdRange> allocateAbove(String tag, long wanted, long last) {
+    default Optional<IdRange> allocateAbove(String tag, long wanted, long last, long limit) {
         return Optional.empty();
     }
 

@@ -36,13 +36,13 @@ public final class UsedIds {
         }
     }
 
-    /** Allocates a range above {@code last}, and discards lower ones. */
-    public static IdRange allocateAbove(RangeAllocator allocator, String tag, long wanted, long last) {
+    /** Allocates a range above {@code last}, and discards lower ones. See {@link CounterSource#allocateAbove}. */
+    public static IdRange allocateAbove(RangeAllocator allocator, String tag, long wanted, long last, long limit) {
         long gap = 0;
         for (int attempt = 0; attempt < ATTEMPTS; attempt++) {
             long size = gap > 0 ? gap : wanted;
-            Optional<IdRange> raised = last > 0 && allocator instanceof CounterSource source
-                    ? source.allocateAbove(tag, size, last)
+            Optional<IdRange> raised = allocator instanceof CounterSource source
+                    ? source.allocateAbove(tag, size, last, limit)
                     : Optional.empty();
             IdRange range = raised.orElseGet(() -> allocator.allocate(tag, size));
             if (range.from() > last) {

@@ -14,12 +14,16 @@ import java.util.regex.Pattern;
  * @param text the statement; for a table, with its comments
  */
 record Addition(String script, Kind kind, String table, String name, String definition, String text) {
-    /** MySQL has no {@code IF NOT EXISTS} for columns and indexes, so its scripts ask the catalog. */
-    private static final Pattern CONDITIONAL =
-            Pattern.compile("SET @coordkit = \\(SELECT IF\\(COUNT\\(\\*\\) > 0, 'DO 0', '([^']*)'\\) FROM .*");
+    /**
+     * A statement that runs only if the catalog lacks its result. MySQL has no {@code IF NOT EXISTS} for columns and
+     * indexes, and PostgreSQL locks the table before it looks.
+     */
+    private static final Pattern CONDITIONAL = Pattern.compile(
+            "(?:SET @coordkit = \\(SELECT IF\\(COUNT\\(\\*\\) > 0, 'DO 0', '|DO 'BEGIN IF NOT EXISTS .* THEN )"
+                    + "([^';]*)(?:'\\) FROM .*|; END IF; END')");
 
-    private static final Pattern FOR_TOOLS =
-            Pattern.compile("|SET LOCAL lock_timeout .*|(?:PREPARE|EXECUTE|DEALLOCATE PREPARE) coordkit\\b.*");
+    private static final Pattern FOR_TOOLS = Pattern.compile(
+            "|SET (?:LOCAL lock_timeout|lock_wait_timeout|@coordkit_wait) .*|(?:PREPARE|EXECUTE|DEALLOCATE PREPARE) coordkit\\b.*");
 
     enum Kind {
         TABLE("CREATE TABLE IF NOT EXISTS (?<table>(?<name>\\w+)) (?<definition>.*)"),

@@ -141,6 +141,13 @@ public interface Dialect {
     /** The {@link #identity} as an SQL expression. Empty if the database has no {@link #updateAndCommit}. */
     Optional<String> identityExpression();
 
+    /**
+     * An expression for a text of at most 36 characters that a failover changes, and a restart does not. It may be NULL
+     * on a replica. Empty if the database has no failover. Use it only in queries: a replica that repeats a write would
+     * get its own value.
+     */
+    Optional<String> primaryExpression();
+
     /** The query whether any session holds the lock that its argument names. Empty if there are no named locks. */
     Optional<String> namedLockQuery();
 

@@ -377,6 +377,11 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
+    public Optional<String> primaryExpression() {
+        return Optional.empty();
+    }
+
+    @Override
     public Optional<String> namedLockQuery() {
         return Optional.empty();
     }

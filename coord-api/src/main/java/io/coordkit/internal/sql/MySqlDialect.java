@@ -119,7 +119,7 @@ enum MySqlDialect implements Dialect {
         }
         if ("ON".equalsIgnoreCase(settings.get("log_bin"))) {
             MySqlReplication.ifReadable(sql)
-                    .flatMap(state -> state.risk(database))
+                    .flatMap(state -> state.risk(database).or(() -> state.earlyVisibility(database)))
                     .ifPresent(warnings);
         }
     }
@@ -585,6 +585,11 @@ enum MySqlDialect implements Dialect {
     @Override
     public Optional<String> identityExpression() {
         return Optional.empty();
+    }
+
+    @Override
+    public Optional<String> primaryExpression() {
+        return Optional.of(this == MARIADB ? "@@global.server_id" : "@@global.server_uuid");
     }
 
     @Override

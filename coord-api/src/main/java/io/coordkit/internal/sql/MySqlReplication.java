@@ -108,6 +108,15 @@ public final class MySqlReplication {
                 : Optional.empty();
     }
 
+    /** Returns a warning with its remedy, if a commit waits for the replica only after others can see it. */
+    public Optional<String> earlyVisibility(String database) {
+        return mayFailOver() && isSemiSynchronous() && semiSync("wait_point").equals("AFTER_COMMIT")
+                ? Optional.of("Database " + database + " shows a commit to other sessions before a replica has it, so"
+                        + " they may act on a transaction decision that a failover loses. Set " + name("wait_point")
+                        + " = AFTER_SYNC. See " + RECIPE)
+                : Optional.empty();
+    }
+
     /** How long a commit waits for a replica, before the server falls back to asynchronous replication. */
     public Duration timeout() {
         return Duration.ofMillis((long) Double.parseDouble(semiSync("timeout"))); // MariaDB allows 2^64 - 1

@@ -152,6 +152,12 @@ enum PostgreSqlDialect implements Dialect {
         return Optional.of(IDENTITY);
     }
 
+    /** The timeline, with which the name of a WAL file begins. The control file has a new one only after a checkpoint. */
+    @Override
+    public Optional<String> primaryExpression() {
+        return Optional.of("CASE WHEN NOT pg_is_in_recovery() THEN LEFT(pg_walfile_name(pg_current_wal_lsn()), 8) END");
+    }
+
     @Override
     public Optional<String> namedLockQuery() {
         return Optional.empty();

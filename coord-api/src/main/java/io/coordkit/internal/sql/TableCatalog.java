@@ -228,6 +228,13 @@ public final class TableCatalog {
         return table;
     }
 
+    /** Adds to a table of {@link #create} what later scripts add, as far as that is safe and allowed. */
+    public TableState complete(Statements sql, QualifiedTable table, Class<?> owner) throws SQLException {
+        return isInspected()
+                ? TableState.read(sql, table, owner)
+                : TableState.complete(sql, table, new PartScripts(dialect, owner).table(table.name()));
+    }
+
     /** As {@link #create(Statements, String, Class)}, for a table whose definition follows its name in this text. */
     public QualifiedTable create(Statements sql, String name, String definition) throws SQLException {
         QualifiedTable table = find(sql, name);

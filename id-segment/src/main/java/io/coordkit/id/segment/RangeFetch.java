@@ -73,7 +73,7 @@ final class RangeFetch {
         long jump = skipped != null && counterCount == 1 ? skipped.gap() : 0;
 
         long began = ticker.getAsLong();
-        IdRange range = UsedIds.allocateAbove(allocator, tag, jump > 0 ? jump : wanted, lastUsed);
+        IdRange range = UsedIds.allocateAbove(allocator, tag, jump > 0 ? jump : wanted, lastUsed, limit);
         if (counterCount > 0 && !accepts(range, jump > 0, onLoss)) {
             return Optional.empty();
         }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mysql.cj.jdbc.MysqlDataSource;
 import io.coordkit.Coordkit;
+import io.coordkit.internal.sql.MySqlReplication;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.observe.CoordObserver;
@@ -25,7 +26,7 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Proves the manual's recipe for semi-synchronous replication. The primary is killed while instances draw IDs. */
+/** The primary is killed while instances draw IDs. Also proves the manual's recipe for semi-synchronous replication. */
 @CoordkitServers
 abstract class FailoverCases {
     private static final Duration MAX_WAIT = Duration.ofMinutes(2);
@@ -46,9 +47,13 @@ abstract class FailoverCases {
     void withSemiSynchronousReplication_noIdIsIssuedTwice() throws SQLException {
         try (SqlEndpoint servers = semiSynchronous()) {
             prepare(servers);
-            assertThat(startupWarnings(servers.first().jdbcUrl("shop"))).isEmpty();
+            String admin = servers.first().jdbcUrl("shop");
+            setWaitPoint(admin, "AFTER_COMMIT");
+            assertThat(startupWarnings(admin)).singleElement().asString().contains("_wait_point = AFTER_SYNC");
+            setWaitPoint(admin, "AFTER_SYNC");
+            assertThat(startupWarnings(admin)).isEmpty();
 
-            failOverUnderLoad(servers, () -> {});
+            failOverUnderLoad(servers);
 
             assertThat(duplicates(SEGMENT)).isEmpty();
             assertThat(duplicates(SNOWFLAKE)).isEmpty();
@@ -58,7 +63,7 @@ abstract class FailoverCases {
 
     @Test
     @Tag("topology")
-    void withALaggingAsynchronousReplica_theStartupWarns_andIdsAreLost() throws SQLException {
+    void withALaggingAsynchronousReplica_theStartupWarns_andNoIdIsIssuedTwice() throws SQLException {
         try (SqlEndpoint servers = asynchronous()) {
             prepare(servers);
             assertThat(startupWarnings(servers.first().jdbcUrl("shop")))
@@ -67,19 +72,14 @@ abstract class FailoverCases {
                     .contains("only asynchronous replicas", "semi-synchronous");
             assertThat(startupWarnings(database.getUrl())).hasSize(showsReplicasToAll() ? 1 : 0);
 
-            failOverUnderLoad(
-                    servers,
-                    () -> Patiently.await(
-                            "a Snowflake ID repeats",
-                            MAX_WAIT,
-                            () -> !duplicates(SNOWFLAKE).isEmpty()));
+            failOverUnderLoad(servers);
 
-            // The first lost segment goes to an instance that notices the loss, or to one that issues it again.
-            assertThat(noticedLosses.get() + duplicates(SEGMENT).size()).isPositive();
+            assertThat(duplicates(SEGMENT)).isEmpty();
+            assertThat(duplicates(SNOWFLAKE)).isEmpty();
         }
     }
 
-    /** Leaves a released worker ID for each instance, so that none has to wait for its long window. */
+    /** Leaves a released worker ID for each instance, so that none has to wait before the failover. */
     private void prepare(SqlEndpoint servers) {
         database.setUrl(servers.createDatabase("shop"));
         Stream.generate(() -> LoadedInstance.open(database, "500ms", CoordObserver.NONE))
@@ -90,7 +90,7 @@ abstract class FailoverCases {
     }
 
     /** One instance starts before the replica stalls, one during the stall, and one after the failover. */
-    private void failOverUnderLoad(SqlEndpoint servers, Runnable afterwards) {
+    private void failOverUnderLoad(SqlEndpoint servers) {
         try {
             start().awaitMore(MAX_WAIT);
             servers.stallReplica();
@@ -102,7 +102,6 @@ abstract class FailoverCases {
             servers.failOver();
             start();
             instances.forEach(instance -> instance.awaitMore(MAX_WAIT));
-            afterwards.run();
         } finally {
             instances.forEach(LoadedInstance::close);
         }
@@ -124,6 +123,13 @@ abstract class FailoverCases {
                 .flatMap(instance -> instance.issued(tag).stream())
                 .filter(id -> !seen.add(id))
                 .toList();
+    }
+
+    private static void setWaitPoint(String url, String value) throws SQLException {
+        try (Connection connection = DriverManager.getConnection(url)) {
+            Statements sql = Statements.on(connection);
+            sql.execute("SET GLOBAL " + MySqlReplication.read(sql).name("wait_point") + " = " + value);
+        }
     }
 
     private static List<String> startupWarnings(String url) throws SQLException {

@@ -27,10 +27,9 @@ final class LoadedInstance implements AutoCloseable {
     private final CompletableFuture<Void> running;
     private volatile boolean closed;
 
-    /** With its long window, the generator does not notice during a test that its worker ID is lost. */
     LoadedInstance(DataSource database, CoordObserver observer) {
         running = CompletableFuture.runAsync(
-                () -> run(() -> open(database, "5m", observer)), task -> new Thread(task, "instance").start());
+                () -> run(() -> open(database, "5s", observer)), task -> new Thread(task, "instance").start());
     }
 
     static Coordkit open(DataSource database, String window, CoordObserver observer) {

@@ -131,8 +131,8 @@ final class RedisServerCheck {
     static void requireForFences(RedisConnection redis) {
         for (RedisInfo info : differentInfos(redis)) {
             if (!info.isComplete()) {
-                log.warn("This Redis user may not read INFO, so it is not checked whether Redis may evict fences."
-                        + " Make sure that its maxmemory-policy does not begin with allkeys");
+                log.warn("Redis does not report its maxmemory-policy, or this user may not read INFO. So it is not checked"
+ + " whether Redis may evict fences. Make sure that the policy does not begin with allkeys");
             }
             if (info.mayEvictPermanentKeys()) {
                 throw new ConfigurationException("Redis has " + info.memory()

@@ -55,6 +55,11 @@ public record RedisInfo(Map<String, String> fields) {
                 && !field("maxmemory_policy").isEmpty();
     }
 
+    /** Whether a field such as {@code run_id} has an identifier. ElastiCache Serverless reports 0, or nothing. */
+    public boolean identifies(String name) {
+        return !field(name).matches("0*");
+    }
+
     /** Whether the server evicts keys when its memory is full. False if this is unknown. */
     public boolean mayEvict() {
         String limit = field("maxmemory");

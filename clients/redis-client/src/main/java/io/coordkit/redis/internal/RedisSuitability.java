@@ -13,13 +13,16 @@ public final class RedisSuitability {
 
     /** Rejects a server that is older than 6.2, or that may evict locks although this is not allowed. */
     public static void requireForLocks(RedisInfo info, boolean evictionAllowed, Consumer<String> warnings) {
-        if (!info.isComplete()) {
+        if (info.field("redis_version").isEmpty()) {
             warnings.accept(
                     "This Redis user may not read INFO, so the server's version and maxmemory-policy are not checked."
-                            + " Make sure that Redis is 6.2 or later with maxmemory-policy noeviction");
-        }
-        if (!info.field("redis_version").isEmpty()) {
+                            + " Make sure that Redis is 6.2 or later with maxmemory-policy noeviction. Give the user +info, or a failover can give a lock two holders");
+        } else {
             info.requireVersion("Redis");
+            if (!info.isComplete()) {
+                warnings.accept("Redis does not report its maxmemory-policy, as with ElastiCache Serverless. Unless the"
+                        + " policy is noeviction, Redis may evict locks that are held when its memory is full");
+            }
         }
         if (!info.mayEvict()) {
             return;
@@ -31,6 +34,15 @@ public final class RedisSuitability {
                     danger + ", or set eviction-allowed=true if fencing tokens protect all writes");
         }
         warnings.accept(danger + ". Until then, only fencing tokens protect writes");
+    }
+
+    /** Rejects a server whose restarts and failovers cannot be seen. Needs all default sections of the report. */
+    public static void requireHistoryForRanges(RedisInfo info) {
+        if (!info.identifies("run_id") || !info.identifies("master_replid")) {
+            throw new ConfigurationException("Redis does not report its run_id and master_replid, as with ElastiCache"
+                    + " Serverless. A restart or failover would go unnoticed, and IDs could be issued twice. Set the"
+                    + " sequence's store to the database or etcd that is its floor now. The IDs continue there");
+        }
     }
 
     /** Rejects a server that may evict keys without a TTL. The counters of ID ranges are such keys. */
@@ -47,13 +59,18 @@ public final class RedisSuitability {
     }
 
     /**
-     * Rejects a server that is too old, is not independent, or may evict votes.
+     * Rejects a server that is too old, hides its restarts, is not independent, or may evict votes.
      *
      * @param nodeByRun the nodes that were checked before, by the ID of their process. This node is added
      */
     public static void requireForRedlock(
             String node, RedisInfo info, Map<String, String> nodeByRun, Consumer<String> warnings) {
         info.requireVersion("Redlock node " + node + ": Redis");
+        if (!info.identifies("run_id")) {
+            throw new ConfigurationException("Redlock node " + node + " reports no run_id, as with ElastiCache"
+                    + " Serverless. Redlock needs it to tell its nodes apart, and to notice that one has lost its votes."
+                    + " Use single Redis servers as nodes, or use lock-redis");
+        }
         String role = info.field("role");
         if (!role.equals("master")) {
             throw new ConfigurationException(

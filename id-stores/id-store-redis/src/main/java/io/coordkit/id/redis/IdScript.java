@@ -16,9 +16,9 @@ final class IdScript {
         this.script = script;
     }
 
-    /** Reads the script {@code name.lua} from the package of this class. */
-    static IdScript load(String name) {
-        return new IdScript(RedisScript.load(IdScript.class, name));
+    /** Reads the files {@code name.lua} from the package of this class, and joins them into one script. */
+    static IdScript load(String... names) {
+        return new IdScript(RedisScript.load(IdScript.class, names));
     }
 
     /**
@@ -28,7 +28,12 @@ final class IdScript {
      *     interrupted. The thread's interrupt flag is then set again
      */
     List<Object> run(RedisConnection redis, String key, String... arguments) {
-        return await(script.run(redis, List.of(key), List.of(arguments)));
+        return run(redis, List.of(key), arguments);
+    }
+
+    /** As {@link #run(RedisConnection, String, String...)}, with several keys of one hash slot. */
+    List<Object> run(RedisConnection redis, List<String> keys, String... arguments) {
+        return await(script.run(redis, keys, List.of(arguments)));
     }
 
     /** Waits for the answer to a call, and fails like {@link #run}. */

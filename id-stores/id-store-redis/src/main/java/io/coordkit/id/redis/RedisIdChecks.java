@@ -31,7 +31,7 @@ final class RedisIdChecks {
      * Rejects a server that does not allow these commands and {@code INFO} inside scripts. The latter detects a
      * restart of Redis. After a restart, the data may be older than the IDs that were already issued.
      *
-     * @return the server's report, which has its memory settings
+     * @return the server's report, which has its identity and memory settings
      * @throws io.coordkit.BackendUnreachableException if the server does not answer
      */
     private static RedisInfo requireCommands(RedisConnection redis, String key, CommandCheck commands) {
@@ -58,7 +58,9 @@ final class RedisIdChecks {
      * such keys.
      */
     static void requireForRanges(RedisConnection redis, String key) {
-        RedisSuitability.requireForRanges(requireCommands(redis, key, OF_RANGES), log::warn);
+        RedisInfo report = requireCommands(redis, key, OF_RANGES);
+        RedisSuitability.requireHistoryForRanges(report);
+        RedisSuitability.requireForRanges(report, log::warn);
         if (redis.isCluster()) { // the script has run on only one of the primaries
             IdScript.await(redis.infoOfPrimaries()).forEach(info -> RedisSuitability.requireForRanges(info, log::warn));
         }

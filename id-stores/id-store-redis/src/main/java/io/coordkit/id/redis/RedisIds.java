@@ -18,11 +18,11 @@ import org.redisson.api.RedissonClient;
  * <p><b>Worker IDs, promised:</b> a worker ID has one owner at a time, by the server's clock. Generators that
  * were paused or restarted never repeat an ID. This also holds if Redis restarts without its data or with older data,
  * as long as its clock does not go back. The reason is that after its start, Redis treats every worker ID as used for
- * one more window. So after a restart of Redis, generators can pause for one window and two seconds.
+ * one more window. So after a restart of Redis, generators can pause for one window and two seconds. A
+ * failover to a replica that lacks the latest leases is safe too: the next owner of each worker ID waits for one window.
  *
- * <p><b>Worker IDs, not promised:</b> IDs can repeat after a failover. Redis replicates asynchronously, so the new
- * primary may have an old record of a worker ID. It cannot detect that a newer record was lost. A missing record is
- * safe, because the worker ID then counts as used for one window. If you need more, use a database, etcd or ZooKeeper.
+ * <p><b>Worker IDs, not promised:</b> IDs can repeat if the old primary still accepts writes after a failover; see
+ * {@code docs/reference/ids.md}. If you need more, use etcd or ZooKeeper.
  *
  * <p><b>Ranges, promised:</b> no ID is in two ranges, even if Redis loses data in a restart or a failover. For that,
  * you also pass a durable store, such as a database. It is called the floor, and reserves IDs before Redis hands them
@@ -40,7 +40,8 @@ import org.redisson.api.RedissonClient;
  * <p>Thread-safe.
  *
  * <p><b>Key layout,</b> version 1: {@code ck:ids:{TAG}:w} is a hash that maps each worker ID to
- * {@code OWNER RESERVED_UNTIL}. {@code ck:ids:{TAG}:r} is a hash for ranges. Its field {@code of} has the run ID and
+ * {@code OWNER RESERVED_UNTIL}. {@code ck:ids:{TAG}:h} maps it to the replication ID with which that record was written.
+ * {@code ck:ids:{TAG}:r} is a hash for ranges. Its field {@code of} has the run ID and
  * the replication ID of the server. {@code from} and {@code to} limit the reserved IDs, {@code size} is their number,
  * and {@code used} says how many were handed out. {@code n} counts the changes. The settings {@code key-prefix} and
  * {@code worker-key-prefix} put {@code PREFIX:} before these keys.

@@ -79,16 +79,16 @@ final class RedisRanges implements RangeAllocator, CounterSource {
 
     @Override
     public IdRange allocate(String tag, long wanted) {
-        return allocate(tag, wanted, 0);
+        return allocate(tag, wanted, 0, Long.MAX_VALUE);
     }
 
     @Override
-    public Optional<IdRange> allocateAbove(String tag, long wanted, long last) {
-        return Optional.of(allocate(tag, wanted, last));
+    public Optional<IdRange> allocateAbove(String tag, long wanted, long last, long limit) {
+        return Optional.of(allocate(tag, wanted, last, limit));
     }
 
     /** @param last a new reservation starts above this ID */
-    private IdRange allocate(String tag, long wanted, long last) {
+    private IdRange allocate(String tag, long wanted, long last, long limit) {
         IdTags.require(tag);
         if (wanted < 0) {
             throw new IllegalArgumentException("wanted must not be negative, was " + wanted);
@@ -104,7 +104,7 @@ final class RedisRanges implements RangeAllocator, CounterSource {
                 if (reply.size() > 1) {
                     return taken(tag, server, reply);
                 }
-                IdRange reserved = UsedIds.allocateAbove(floor, tag, options.reserve(), last);
+                IdRange reserved = UsedIds.allocateAbove(floor, tag, options.reserve(), last, limit);
                 var unused = reserve.run(
                         redis,
                         key(tag),

@@ -2,6 +2,7 @@ package io.coordkit.id.redis;
 
 import io.coordkit.id.WorkerGuarantee;
 import io.coordkit.id.WorkerGuarantees;
+import io.coordkit.id.internal.WorkerServers;
 import io.coordkit.id.spi.WorkerRecord;
 import io.coordkit.id.spi.WorkerRecords;
 import io.coordkit.redis.internal.RedisConnection;
@@ -10,6 +11,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -20,18 +22,22 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>After a restart, Redis may have no data or old data, and a client cannot see the difference. Times that generators
  * reserved before the restart are at most one window after it. So until one window after the start, every worker ID
- * counts as used up to that time. Thread-safe.
+ * counts as used up to that time.
+ *
+ * <p>A failover shows in the replication ID, which a second hash has for each record; see {@link WorkerServers}. A
+ * server without a replication ID, such as ElastiCache Serverless, may have failed over at any time. Thread-safe.
  */
 final class RedisWorkers implements WorkerRecords {
     private static final WorkerGuarantees GUARANTEES = guaranteed();
 
-    private final IdScript read = IdScript.load("worker-read");
-    private final IdScript replace = IdScript.load("worker-replace");
+    private final IdScript read = IdScript.load("history", "worker-read");
+    private final IdScript replace = IdScript.load("history", "worker-replace");
     private final RedisConnection redis;
     private final Runnable onClose;
     /** For each run of a server, a time at which it had certainly started. */
     private final ConcurrentMap<String, Instant> started = new ConcurrentHashMap<>();
 
+    private final WorkerServers servers = new WorkerServers();
     private final AtomicBoolean closed = new AtomicBoolean();
 
     private RedisWorkers(RedisConnection redis, Runnable onClose) {
@@ -46,7 +52,7 @@ final class RedisWorkers implements WorkerRecords {
     }
 
     private static WorkerGuarantees guaranteed() {
-        String one = "on one Redis, or through a failover that loses nothing";
+        String one = "as long as only one primary accepts writes";
         return new WorkerGuarantees(
                 "redis",
                 Map.of(
@@ -54,7 +60,8 @@ final class RedisWorkers implements WorkerRecords {
                         WorkerGuarantee.ZOMBIE_SAFE, one,
                         WorkerGuarantee.RESTART_SAFE, one,
                         WorkerGuarantee.STORE_CLOCK, "always",
-                        WorkerGuarantee.SURVIVES_DATA_LOSS, "if Redis restarts and its clock does not go back"));
+                        WorkerGuarantee.SURVIVES_DATA_LOSS,
+                                "if Redis restarts or fails over, and its clock does not go back"));
     }
 
     @Override
@@ -64,25 +71,30 @@ final class RedisWorkers implements WorkerRecords {
 
     @Override
     public Records readAll(String tag, Duration window) {
-        return records(read.run(redis, key(tag)), window);
+        return records(tag, read.run(redis, keys(tag)), window);
     }
 
     @Override
     public Records read(String tag, int worker, Duration window) {
-        return records(read.run(redis, key(tag), Integer.toString(worker)), window);
+        return records(tag, read.run(redis, keys(tag), Integer.toString(worker)), window);
     }
 
-    private Records records(List<Object> reply, Duration window) {
+    private Records records(String tag, List<Object> reply, Duration window) {
         Instant now = Instant.ofEpochMilli(number(reply.get(0)));
         Instant start = started(String.valueOf(reply.get(2)), now, number(reply.get(1)));
         Instant lostUntil = start.plus(window); // the latest time that a lost record can have reserved
         Instant least = lostUntil.isBefore(now) ? Instant.EPOCH : lostUntil;
+        String history = String.valueOf(reply.get(3));
+        servers.note(tag, history, now);
         List<Entry> entries = new ArrayList<>();
-        for (int i = 3; i < reply.size(); i += 2) {
+        for (int i = 4; i < reply.size(); i += 3) {
             WorkerRecord record = parse(String.valueOf(reply.get(i + 1)));
             Instant until = record.reservedUntil().isBefore(least) ? least : record.reservedUntil();
             boolean taken = !record.owner().equals(WorkerRecord.NOBODY) && !now.isAfter(until);
-            entries.add(new Entry((int) number(reply.get(i)), record, taken, until));
+            Entry entry = new Entry((int) number(reply.get(i)), record, taken, until);
+            String writer = String.valueOf(reply.get(i + 2));
+            boolean isTrusted = !history.isEmpty() && (writer.isEmpty() || writer.equals(history));
+            entries.add(isTrusted ? entry : WorkerServers.distrusted(entry, now, window));
         }
         return new Records(now, entries);
     }
@@ -107,19 +119,28 @@ final class RedisWorkers implements WorkerRecords {
             WorkerRecord next,
             Instant readAt,
             Duration window) {
+        Optional<String> history = servers.ofRead(tag, readAt);
+        if (history.isEmpty()) {
+            return false;
+        }
         List<Object> reply = replace.run(
                 redis,
-                key(tag),
+                keys(tag),
                 Integer.toString(worker),
                 expected == null ? "" : format(expected),
                 format(next),
                 Long.toString(readAt.toEpochMilli()),
-                Long.toString(window.toMillis()));
+                Long.toString(window.toMillis()),
+                history.get());
         return number(reply.get(0)) == 1;
     }
 
     private static String key(String tag) {
         return "ck:ids:{" + tag + "}:w";
+    }
+
+    private static List<String> keys(String tag) {
+        return List.of(key(tag), "ck:ids:{" + tag + "}:h");
     }
 
     private static String format(WorkerRecord record) {

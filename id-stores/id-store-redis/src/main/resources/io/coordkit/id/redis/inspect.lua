@@ -1,7 +1,7 @@
--- Reports the server's memory settings.
--- Returns {settings}, or {'', error} if this user may not run INFO, or not inside scripts.
-local memory = redis.pcall('INFO', 'memory')
-if type(memory) ~= 'string' then
-  return {'', memory.err}
+-- Reports the server's identity and memory settings.
+-- Returns {report}, or {'', error} if this user may not run INFO, or not inside scripts.
+local report = redis.pcall('INFO')
+if type(report) ~= 'string' then
+  return {'', report.err}
 end
-return {memory}
+return {report}

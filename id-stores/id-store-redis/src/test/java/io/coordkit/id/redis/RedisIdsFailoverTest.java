@@ -1,8 +1,11 @@
 package io.coordkit.id.redis;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.id.WorkerLeaseSource;
+import io.coordkit.id.WorkerWindow;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TestSize;
 import io.coordkit.testkit.server.RedisCluster;
@@ -10,6 +13,7 @@ import io.coordkit.testkit.server.RedisEndpoint;
 import io.coordkit.testkit.server.RedisSentinels;
 import io.coordkit.testkit.server.RedisServer;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.function.UnaryOperator;
 import org.junit.jupiter.api.Tag;
@@ -17,7 +21,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** Ranges and worker IDs continue after planned failovers. */
+/** Ranges and worker IDs continue after planned failovers, and a lost write repeats no ID. */
 @Execution(ExecutionMode.CONCURRENT)
 @Tag("extended")
 class RedisIdsFailoverTest {
@@ -26,6 +30,32 @@ class RedisIdsFailoverTest {
     void demotedPrimaryBehindOneAddress_isLeft() {
         try (RedisEndpoint redis = RedisEndpoint.start()) {
             idsContinue(redis.uri(), redis.primary(), old -> redis.failOver());
+        }
+    }
+
+    @Test
+    void promotedReplicaThatLacksALease_leasesItsWorkerIdAfterAWindow() {
+        Duration window = Duration.ofSeconds(2);
+        Duration maxWait = Duration.ofMinutes(1);
+        try (RedisEndpoint redis = RedisEndpoint.start();
+                WorkerLeaseSource workers = Patiently.open(() -> RedisIds.workers(redis.uri()))) {
+            RedisServer old = redis.primary();
+            Patiently.await(
+                    "the replica follows, and its start no longer delays IDs",
+                    maxWait,
+                    () -> old.info("slave0").contains("state=online")
+                            && Long.parseLong(old.info("uptime_in_seconds")) > 5);
+            workers.acquire("order", 1, window).release(Instant.EPOCH);
+            old.command("HSET", RedisIdStores.WORKERS, "0", " 0"); // released long ago
+            WorkerWindow lost = workers.acquire("order", 1, window).window();
+            assertThat(lost.from()).isBefore(lost.until());
+
+            redis.failOver().command("HSET", RedisIdStores.WORKERS, "0", " 0");
+
+            try (WorkerLeaseSource next = Patiently.open(() -> RedisIds.workers(redis.uri()))) {
+                WorkerWindow first = next.acquire("order", 1, window).window();
+                assertThat(first.from()).isAfter(first.until());
+            }
         }
     }
 

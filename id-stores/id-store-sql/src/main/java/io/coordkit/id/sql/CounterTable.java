@@ -8,14 +8,17 @@ import io.coordkit.id.internal.RangeCounter;
 import io.coordkit.id.sql.RangeNumbering.Row;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.TableCatalog;
+import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlSession;
 import io.coordkit.sql.SqlErrors;
 import java.sql.SQLException;
+import java.util.Arrays;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -38,6 +41,7 @@ final class CounterTable implements RangeTable {
     // user may have edited it manually without changing the version.
     private final String update;
     private final boolean versioned;
+    private final boolean hasOrigins;
     /**
      * The largest number that the column {@code max_id} can hold. The limit can be low, because other software may have
      * created the column as {@code INT}. Without strict SQL mode, MySQL stores larger numbers as this limit. The same
@@ -45,7 +49,14 @@ final class CounterTable implements RangeTable {
      */
     private volatile long largest = Long.MAX_VALUE;
 
-    private CounterTable(QualifiedTable table, SqlRangeTable kind, RangeNumbering numbering, OtherCounters others) {
+    /** @param server see {@link ServerColumn#expression} */
+    private CounterTable(
+            QualifiedTable table,
+            SqlRangeTable kind,
+            RangeNumbering numbering,
+            OtherCounters others,
+            Optional<String> server) {
+        this.hasOrigins = server.isPresent();
         this.others = others;
         this.table = table;
         this.name = table.shown();
@@ -54,10 +65,13 @@ final class CounterTable implements RangeTable {
         this.numbering = numbering;
         // Other software may have left these columns NULL. A NULL version counts as 0, and a NULL max_id is rejected.
         select = "SELECT " + tagColumn + ", COALESCE(max_id, -1), step, " + (versioned ? "COALESCE(version, 0)" : "0")
+                + server.map(now -> ", " + ServerColumn.NAME + ", " + now + ", " + CounterOrigin.STEP_COLUMN)
+                        .orElse(", NULL, NULL, 0")
                 + " FROM " + table + " WHERE " + tagColumn + " = ?";
         insert = "INSERT INTO " + table + " (" + tagColumn + ", max_id, step, "
                 + (versioned ? "version) VALUES (?, ?, ?, 0)" : "description) VALUES (?, ?, ?, 'Coordkit')");
         update = "UPDATE " + table + " SET max_id = ?" + (versioned ? ", version = COALESCE(version, 0) + 1" : "")
+                + (hasOrigins ? ", " + ServerColumn.NAME + " = ?, " + CounterOrigin.STEP_COLUMN + " = ?" : "")
                 + " WHERE " + tagColumn + " = ? AND max_id = ?" + (versioned ? " AND COALESCE(version, 0) = ?" : "");
     }
 
@@ -75,8 +89,21 @@ final class CounterTable implements RangeTable {
             String name = kind.tableName();
             QualifiedTable table =
                     create ? tables.create(session, name, CounterTable.class) : tables.find(session, name);
-            return new CounterTable(table, kind, numbering, new OtherCounters(tables, kind)).checked(session, tables);
+            Optional<String> server =
+                    kind == SqlRangeTable.ID_GENERATOR ? server(session, tables, table, create) : Optional.empty();
+            return new CounterTable(table, kind, numbering, new OtherCounters(tables, kind), server)
+                    .checked(session, tables);
         };
+    }
+
+    private static Optional<String> server(
+            SqlSession session, TableCatalog tables, QualifiedTable table, boolean mayAlter) throws SQLException {
+        TableState state = mayAlter
+                ? tables.complete(session, table, CounterTable.class)
+                : TableState.read(session, table, CounterTable.class);
+        return state.isUsable() && !tables.isInspected()
+                ? ServerColumn.expression(session, state, CounterOrigin.STEP_COLUMN)
+                : Optional.empty();
     }
 
     @Override
@@ -122,13 +149,14 @@ final class CounterTable implements RangeTable {
      * @throws IdUnavailableException if the settings differ, or if the IDs are used up
      */
     long requireMatchingSettings(SqlSession session, String tag) throws SQLException {
-        var unused = find(session, tag).map(row -> numbering.next(tag, row, 0));
+        var unused = find(session, tag).map(found -> numbering.next(tag, found.row(), 0));
         return others.last(session, tag);
     }
 
     @Override
-    public Optional<IdRange> take(SqlSession session, String tag, long wanted, long startAbove) throws SQLException {
-        Optional<Row> row = find(session, tag);
+    public Optional<IdRange> take(SqlSession session, String tag, long wanted, long startAbove, long limit)
+            throws SQLException {
+        Optional<Found> row = find(session, tag);
         if (row.isEmpty()) {
             boolean isDuplicate = !insert(session, tag, Math.max(startAbove, others.startOfNew(session, tag)));
             row = find(session, tag);
@@ -139,12 +167,34 @@ final class CounterTable implements RangeTable {
         if (row.isEmpty()) {
             throw notStored(session, tag);
         }
-        Row found = row.get();
-        long next = numbering.next(tag, found, 0).from();
+        Found found = row.get();
+        Row skipped = found.origin().hasMoved() ? afterFailover(session, found, wanted, limit) : found.row();
+        long next = numbering.next(tag, skipped, 0).from();
         long last = Math.max(startAbove, others.lastFrom(session, tag, next));
-        Row raised = last < next ? found : numbering.raised(found, last);
-        IdRange range = next(session, tag, raised, wanted);
-        return set(session, tag, found, numbering.maxIdAfter(raised, range)) ? Optional.of(range) : Optional.empty();
+        Row before = last < next ? skipped : numbering.raised(skipped, last);
+        IdRange range = next(session, tag, before, wanted);
+        long maxId = numbering.maxIdAfter(before, range);
+        if (!set(session, found, maxId, found.origin().after(maxId - before.maxId()))) {
+            return Optional.empty();
+        }
+        if (found.origin().hasMoved()) {
+            log.info(
+                    "IDs '{}': the database has a new primary, which may lack the latest allocations. So max_id in table"
+                            + " {} skips from {} to {}",
+                    tag,
+                    name,
+                    found.row().maxId(),
+                    skipped.maxId());
+        }
+        return Optional.of(range);
+    }
+
+    /** Returns the row as if the IDs that a failover may have lost were allocated. */
+    private Row afterFailover(SqlSession session, Found found, long wanted, long limit) throws SQLException {
+        Row row = found.row();
+        long step = numbering.maxIdAfter(row, next(session, found.tag(), row, wanted)) - row.maxId();
+        return new Row(
+                row.maxId() + found.origin().skip(row, step, Math.min(limit, largest)), row.step(), row.version());
     }
 
     /**
@@ -178,17 +228,18 @@ final class CounterTable implements RangeTable {
         if (!numbering.takesBack()) {
             return false;
         }
-        Optional<Row> row = find(session, tag);
-        return row.isPresent()
-                && row.get().maxId() == numbering.maxIdBefore(tail.to())
-                && set(session, tag, row.get(), numbering.maxIdBefore(tail.from()));
+        Found found = find(session, tag).orElse(null);
+        return found != null
+                && !found.origin().hasMoved() // a later range may have been allocated, and lost
+                && found.row().maxId() == numbering.maxIdBefore(tail.to())
+                && set(session, found, numbering.maxIdBefore(tail.from()), found.origin());
     }
 
     @Override
     public Optional<RangeCounter> counter(SqlSession session, String tag) throws SQLException {
         String store = "table " + name;
         try {
-            Row row = find(session, tag).orElse(null);
+            Row row = find(session, tag).map(Found::row).orElse(null);
             if (row == null) {
                 return Optional.empty();
             }
@@ -201,10 +252,9 @@ final class CounterTable implements RangeTable {
         }
     }
 
-    private Optional<Row> find(SqlSession session, String tag) throws SQLException {
-        List<Row> rows = read(session, tag).stream()
+    private Optional<Found> find(SqlSession session, String tag) throws SQLException {
+        List<Found> rows = read(session, tag).stream()
                 .filter(found -> found.tag.equals(tag))
-                .map(Found::row)
                 .toList();
         if (rows.size() > 1) {
             throw ambiguous(tag, rows.size());
@@ -214,7 +264,10 @@ final class CounterTable implements RangeTable {
 
     private List<Found> read(SqlSession session, String tag) throws SQLException {
         return session.list(
-                row -> new Found(row.getString(1), new Row(row.getLong(2), row.getLong(3), row.getLong(4))),
+                row -> new Found(
+                        row.getString(1),
+                        new Row(row.getLong(2), row.getLong(3), row.getLong(4)),
+                        new CounterOrigin(row.getString(5), row.getString(6), row.getLong(7))),
                 select,
                 tag);
     }
@@ -240,10 +293,14 @@ final class CounterTable implements RangeTable {
         }
     }
 
-    private boolean set(SqlSession session, String tag, Row found, long maxId) throws SQLException {
-        List<Long> version = versioned ? List.of(found.version()) : List.of();
-        int updated =
-                session.waitingAtMost(LOCK_WAIT, () -> session.update(update, maxId, tag, found.maxId(), version));
+    private boolean set(SqlSession session, Found found, long maxId, CounterOrigin origin) throws SQLException {
+        String tag = found.tag();
+        List<Long> version = versioned ? List.of(found.row().version()) : List.of();
+        List<?> ofOrigin =
+                hasOrigins ? Arrays.<@Nullable Object>asList(origin.writer(), origin.recentStep()) : List.of();
+        int updated = session.waitingAtMost(
+                LOCK_WAIT,
+                () -> session.update(update, maxId, ofOrigin, tag, found.row().maxId(), version));
         if (updated > 1) {
             throw ambiguous(tag, updated);
         }
@@ -282,5 +339,5 @@ final class CounterTable implements RangeTable {
                 null);
     }
 
-    private record Found(String tag, Row row) {}
+    private record Found(String tag, Row row, CounterOrigin origin) {}
 }

@@ -55,10 +55,11 @@ final class GroupMember {
     }
 
     /** Allocates the next range of IDs from this database. A failure starts a pause, and a success ends it. */
-    IdRange allocate(String tag, long wanted, long startAbove) {
+    IdRange allocate(String tag, long wanted, long startAbove, long limit) {
         try {
             Opened mine = opened();
-            IdRange range = new SqlRangeAllocator(mine.executor(), mine.table()).allocate(tag, wanted, startAbove);
+            IdRange range =
+                    new SqlRangeAllocator(mine.executor(), mine.table()).allocate(tag, wanted, startAbove, limit);
             if (failures > 0) {
                 log.info("Database {} of the id ranges answers again and is used", number);
                 failures = 0;

@@ -51,8 +51,9 @@ final class LeafFallback implements RangeTable {
     }
 
     @Override
-    public Optional<IdRange> take(SqlSession session, String tag, long wanted, long startAbove) throws SQLException {
-        return tableOf(session, tag).take(session, tag, wanted, startAbove);
+    public Optional<IdRange> take(SqlSession session, String tag, long wanted, long startAbove, long limit)
+            throws SQLException {
+        return tableOf(session, tag).take(session, tag, wanted, startAbove, limit);
     }
 
     @Override

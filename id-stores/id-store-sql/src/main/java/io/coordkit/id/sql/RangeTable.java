@@ -30,9 +30,11 @@ interface RangeTable {
      * caller then tries again.
      *
      * @param startAbove the range starts above this ID, and above the tag's counters in the database's other ID tables
+     * @param limit the first ID that the caller cannot issue, which limits a skip after a failover
      * @throws IdUnavailableException if the tag's IDs are used up or its row is invalid
      */
-    Optional<IdRange> take(SqlSession session, String tag, long wanted, long startAbove) throws SQLException;
+    Optional<IdRange> take(SqlSession session, String tag, long wanted, long startAbove, long limit)
+            throws SQLException;
 
     /** Takes back the unused end of a range, if no later range was allocated. Returns whether this was possible. */
     boolean giveBack(SqlSession session, String tag, IdRange tail) throws SQLException;

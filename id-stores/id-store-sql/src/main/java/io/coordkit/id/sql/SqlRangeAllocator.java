@@ -31,8 +31,9 @@ import javax.sql.DataSource;
  *
  * <p>{@link SqlRangeTable} lists the supported kinds of tables: the classic
  * {@code id_generator (id, biz_type, max_id, step, version)}, the table {@code leaf_alloc} of the ID server Leaf, or
- * auto-increment columns. An existing table with these columns can be used without a change. The first range of a new
- * tag starts at 1, and its row is created then. If a table of another kind has a higher counter for a tag, the ranges
+ * auto-increment columns. An existing table with these columns can be used. If the account may, the start adds two
+ * nullable columns to {@code id_generator}, with which the first allocation after a failover skips 100 ranges. The first
+ * range of a new tag starts at 1, and its row is created then. If a table of another kind has a higher counter for a tag, the ranges
  * continue above it. If neither options nor the setting {@code table} name a table, a tag that has only a row in
  * {@code leaf_alloc} uses that row.
  *
@@ -46,7 +47,7 @@ import javax.sql.DataSource;
  * twice, but the IDs of the lost range may never be issued.
  *
  * <p><b>Not promised:</b> there can be gaps between IDs. IDs can repeat if a row is deleted, its {@code max_id} is
- * lowered, or an old backup is restored.
+ * lowered, or an old backup is restored. For failovers, see {@code docs/reference/ids.md}.
  *
  * <p>Tags are case-sensitive. The collation of an existing column may ignore case, so that {@code Order} and
  * {@code order} cannot both have a row. Then the tag that comes second is rejected, and the two never share IDs.
@@ -82,6 +83,7 @@ import javax.sql.DataSource;
  * <h2>Sharing the table with other programs</h2>
  *
  * <ul>
+ *   <li>Your programs name the columns in each {@code INSERT}, because Coordkit adds columns.
  *   <li>Your programs update a row with optimistic locking on the column {@code version}.
  *   <li>Your programs first read {@code max_id}, then update it, and compute their segment from the value that they
  *       read. They must not reread {@code max_id} after the update: by then, it may mark a segment that Coordkit has
@@ -194,17 +196,17 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
 
     @Override
     public IdRange allocate(String tag, long wanted) {
-        return allocate(tag, wanted, 0);
+        return allocate(tag, wanted, 0, Long.MAX_VALUE);
     }
 
     /** Internal: applications should not call this method. */
     @Override
-    public Optional<IdRange> allocateAbove(String tag, long wanted, long last) {
-        return Optional.of(allocate(tag, wanted, last));
+    public Optional<IdRange> allocateAbove(String tag, long wanted, long last, long limit) {
+        return Optional.of(allocate(tag, wanted, last, limit));
     }
 
-    /** @param startAbove see {@link RangeTable#take} */
-    IdRange allocate(String tag, long wanted, long startAbove) {
+    /** See {@link RangeTable#take}. */
+    IdRange allocate(String tag, long wanted, long startAbove, long limit) {
         IdTags.require(tag);
         if (wanted < 0) {
             throw new IllegalArgumentException("wanted must not be negative, was " + wanted);
@@ -215,7 +217,7 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
         try {
             return database.call(
                     AFTER_CONFLICT,
-                    session -> WHILE_LOCKED.run(attempt -> table.take(session, tag, wanted, startAbove)
+                    session -> WHILE_LOCKED.run(attempt -> table.take(session, tag, wanted, startAbove, limit)
                             .orElseThrow(() -> new SQLTransactionRollbackException("the row has changed", "40001"))));
         } catch (BackendUnreachableException e) {
             throw notAllocated(tag, e);

@@ -127,16 +127,16 @@ public final class SqlRangeGroup implements RangeAllocator, CounterSource {
 
     @Override
     public IdRange allocate(String tag, long wanted) {
-        return allocate(tag, wanted, 0);
+        return allocate(tag, wanted, 0, Long.MAX_VALUE);
     }
 
     /** Internal: applications should not call this method. */
     @Override
-    public Optional<IdRange> allocateAbove(String tag, long wanted, long last) {
-        return Optional.of(allocate(tag, wanted, last));
+    public Optional<IdRange> allocateAbove(String tag, long wanted, long last, long idLimit) {
+        return Optional.of(allocate(tag, wanted, last, idLimit));
     }
 
-    private IdRange allocate(String tag, long wanted, long last) {
+    private IdRange allocate(String tag, long wanted, long last, long idLimit) {
         IdTags.require(tag);
         if (closed) {
             throw new IdUnavailableException(Kind.REFUSED, tag, "the allocator is closed", null);
@@ -150,7 +150,7 @@ public final class SqlRangeGroup implements RangeAllocator, CounterSource {
         CoordException failure = null;
         for (GroupMember member : inTurn(tag)) {
             try {
-                return member.allocate(tag, wanted, startAbove);
+                return member.allocate(tag, wanted, startAbove, idLimit);
             } catch (SettingsMismatchException e) {
                 checkedTags.remove(tag);
                 throw e; // with wrong settings, the other databases could return IDs that other clients already have

@@ -9,6 +9,7 @@ import io.coordkit.id.WorkerLeases;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.TableCatalog;
+import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.pool.ConnectionUse;
@@ -28,10 +29,11 @@ import javax.sql.DataSource;
  *
  * <p><b>Promised,</b> as long as the database keeps committed data: a worker ID has one owner at a time. Generators
  * that were paused or restarted never repeat an ID. Only the database's clock is used. If a row is deleted, IDs do not
- * repeat either.
+ * repeat either. Nor do they if a failover loses commits: each row names the server that wrote it, and on another
+ * server, the next owner of that worker ID waits for one window.
  *
  * <p><b>Not promised:</b> IDs can repeat if an old backup is restored while generators run, or if a replica answers
- * instead of the primary.
+ * instead of the primary. For the limits of a failover, see {@code docs/reference/ids.md}.
  *
  * <p><b>How.</b> A {@code SELECT} reads the rows and the database's clock. An {@code UPDATE} then changes a row only if
  * the row is still the same and the clock has not gone back. Each statement commits by itself, never in a
@@ -94,15 +96,18 @@ public final class SqlWorkerLeases {
     /** @param forRenewals the same database, perhaps with a shorter limit for opening a connection */
     static WorkerTable table(IdDatabase database, DataSource forRenewals, String name) {
         SqlClient client = new SqlClient(database.source(), name, database.context());
-        QualifiedTable table = database.start(client, (session, tables) -> {
+        record Opened(QualifiedTable table, Optional<String> server) {}
+        Opened opened = database.start(client, (session, tables) -> {
             TableCatalog.requireEmptyTexts(session);
-            return tables.ensure(session, TABLE, SqlWorkerLeases.class);
+            TableState state = tables.open(session, TABLE, SqlWorkerLeases.class);
+            return new Opened(
+                    state.table(), tables.isInspected() ? Optional.empty() : ServerColumn.expression(session, state));
         });
-        SqlExecutor executor = database.executor(client, table);
+        SqlExecutor executor = database.executor(client, opened.table());
         StatementTimeouts brief = StatementTimeouts.unlessSet(RENEWAL_LIMIT);
         SqlExecutor renewals = forRenewals == database.source()
                 ? executor.with(brief)
                 : new SqlClient(forRenewals, name).sqlExecutor(ConnectionUse.STATEMENTS, brief);
-        return new WorkerTable(executor, renewals, table);
+        return new WorkerTable(executor, renewals, opened.table(), opened.server());
     }
 }

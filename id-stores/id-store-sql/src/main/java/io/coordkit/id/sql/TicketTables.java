@@ -86,7 +86,8 @@ final class TicketTables implements RangeTable {
     }
 
     @Override
-    public Optional<IdRange> take(SqlSession session, String tag, long wanted, long startAbove) throws SQLException {
+    public Optional<IdRange> take(SqlSession session, String tag, long wanted, long startAbove, long limit)
+            throws SQLException {
         Tickets tickets = known.get(tag);
         if (tickets == null) {
             tickets = open(session, tag, startAbove);

@@ -3,6 +3,7 @@ package io.coordkit.id.sql;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.id.WorkerGuarantee;
 import io.coordkit.id.WorkerGuarantees;
+import io.coordkit.id.internal.WorkerServers;
 import io.coordkit.id.spi.WorkerRecord;
 import io.coordkit.id.spi.WorkerRecords;
 import io.coordkit.internal.sql.QualifiedTable;
@@ -16,6 +17,8 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,9 +32,15 @@ final class WorkerTable implements WorkerRecords {
     private final SqlExecutor database;
     private final SqlExecutor renewals;
     private final QualifiedTable table;
+    private final Optional<String> server;
+    private final WorkerServers servers = new WorkerServers();
 
-    /** @param renewals used for the leases of running generators. Its timeouts are much shorter than a window */
-    WorkerTable(SqlExecutor database, SqlExecutor renewals, QualifiedTable table) {
+    /**
+     * @param renewals used for the leases of running generators. Its timeouts are much shorter than a window
+     * @param server see {@link ServerColumn#expression}
+     */
+    WorkerTable(SqlExecutor database, SqlExecutor renewals, QualifiedTable table, Optional<String> server) {
+        this.server = server;
         this.database = database;
         this.renewals = renewals;
         this.table = table;
@@ -55,43 +64,65 @@ final class WorkerTable implements WorkerRecords {
 
     @Override
     public Records readAll(String tag, Duration window) {
-        return database.call(AFTER_CONFLICT, sql -> select(sql, "", List.of(tag)));
+        return database.call(AFTER_CONFLICT, sql -> select(sql, tag, List.of(), window));
     }
 
     @Override
     public Records read(String tag, int worker, Duration window) {
-        return renewals.call(AFTER_CONFLICT, sql -> select(sql, tag, worker));
-    }
-
-    private Records select(Statements sql, String tag, int worker) throws SQLException {
-        return select(sql, " AND w.worker = ?", List.of(tag, worker));
+        return renewals.call(AFTER_CONFLICT, sql -> select(sql, tag, List.of(worker), window));
     }
 
     /**
      * Reads rows of a tag. Each row includes the database's clock. If the table has no matching row, the query returns
      * one row that has only the clock.
+     *
+     * @param worker one worker ID, or none for all
      */
-    private Records select(Statements sql, String which, List<?> arguments) throws SQLException {
+    private Records select(Statements sql, String tag, List<Integer> worker, Duration window) throws SQLException {
         List<Row> rows = sql.list(
-                row -> new Row(row.getLong(1), row.getInt(2), row.getString(3), row.getLong(4)),
-                "SELECT t.now_millis, w.worker, w.owner, w.reserved_until FROM " + clock(sql) + " LEFT JOIN " + table
-                        + " w ON w.tag = ?" + which,
-                arguments);
+                row -> new Row(
+                        row.getLong(1),
+                        row.getInt(2),
+                        row.getString(3),
+                        row.getLong(4),
+                        row.getString(5),
+                        row.getString(6)),
+                "SELECT t.now_millis, w.worker, w.owner, w.reserved_until, "
+                        + server.map(now -> "w." + ServerColumn.NAME + ", " + now)
+                                .orElse("NULL, NULL") + " FROM " + clock(sql) + " LEFT JOIN " + table
+                        + " w ON w.tag = ?" + (worker.isEmpty() ? "" : " AND w.worker = ?"),
+                tag,
+                worker);
+        Instant now = Instant.ofEpochMilli(rows.get(0).nowMillis);
+        servers.note(tag, Objects.requireNonNullElse(rows.get(0).reader, ""), now);
         return new Records(
-                Instant.ofEpochMilli(rows.get(0).nowMillis),
-                rows.stream().filter(row -> row.owner != null).map(Row::entry).toList());
+                now,
+                rows.stream()
+                        .filter(row -> row.owner != null)
+                        .map(row -> row.entry(window))
+                        .toList());
     }
 
     private static String clock(Statements sql) {
         return "(SELECT " + sql.dialect().nowMillis() + " AS now_millis) t";
     }
 
-    private record Row(long nowMillis, int worker, @Nullable String owner, long reservedUntil) {
-        Entry entry() {
+    /** {@code writer} and {@code reader} are the servers that wrote and have read the row, as far as they are known. */
+    private record Row(
+            long nowMillis,
+            int worker,
+            @Nullable String owner,
+            long reservedUntil,
+            @Nullable String writer,
+            @Nullable String reader) {
+        Entry entry(Duration window) {
             String known = owner == null ? WorkerRecord.NOBODY : owner;
             boolean taken = !known.equals(WorkerRecord.NOBODY) && nowMillis <= reservedUntil;
             Instant until = Instant.ofEpochMilli(reservedUntil);
-            return new Entry(worker, new WorkerRecord(known, until), taken, until);
+            Entry entry = new Entry(worker, new WorkerRecord(known, until), taken, until);
+            return writer == null || writer.equals(reader)
+                    ? entry
+                    : WorkerServers.distrusted(entry, Instant.ofEpochMilli(nowMillis), window);
         }
     }
 
@@ -110,7 +141,7 @@ final class WorkerTable implements WorkerRecords {
                             AFTER_CONFLICT,
                             // With useAffectedRows=true, MySQL does not count a row whose values did not change.
                             sql -> write(sql, tag, worker, expected, next, readAt) == 1
-                                    || (next.equals(expected) && isStored(sql, tag, worker, next, readAt)));
+                                    || (next.equals(expected) && isStored(sql, tag, worker, next, readAt, window)));
         } catch (BackendUnreachableException e) {
             // Another owner has inserted the row, or is updating it now.
             if (SqlErrors.isDuplicateKey(e) || SqlErrors.isContention(e)) {
@@ -123,26 +154,54 @@ final class WorkerTable implements WorkerRecords {
     private int write(
             Statements sql, String tag, int worker, @Nullable WorkerRecord expected, WorkerRecord next, Instant readAt)
             throws SQLException {
+        List<String> writer = List.of();
+        if (server.isPresent()) {
+            Optional<String> reader = servers.ofRead(tag, readAt);
+            if (reader.isEmpty() || (wasFree(expected, readAt) && !isOn(sql, server.get(), reader.get()))) {
+                return 0;
+            }
+            writer = List.of(reader.get());
+        }
         List<?> row = List.of(next.owner(), next.reservedUntil().toEpochMilli(), tag, worker);
         if (expected == null) {
             return sql.update(
-                    "INSERT INTO " + table + " (owner, reserved_until, tag, worker) SELECT ?, ?, ?, ? FROM "
+                    "INSERT INTO " + table + " (" + ifServer(ServerColumn.NAME + ", ")
+                            + "owner, reserved_until, tag, worker) SELECT " + ifServer("?, ") + "?, ?, ?, ? FROM "
                             + clock(sql) + " WHERE t.now_millis >= ?",
+                    writer,
                     row,
                     readAt.toEpochMilli());
         }
         return sql.update(
-                "UPDATE " + table + " SET owner = ?, reserved_until = ? WHERE tag = ? AND worker = ? AND owner = ?"
+                "UPDATE " + table + " SET " + ifServer(ServerColumn.NAME + " = ?, ")
+                        + "owner = ?, reserved_until = ? WHERE tag = ? AND worker = ? AND owner = ?"
                         + " AND reserved_until = ? AND " + sql.dialect().nowMillis() + " >= ?",
+                writer,
                 row,
                 expected.owner(),
                 expected.reservedUntil().toEpochMilli(),
                 readAt.toEpochMilli());
     }
 
-    private boolean isStored(Statements sql, String tag, int worker, WorkerRecord record, Instant readAt)
+    private String ifServer(String text) {
+        return server.isPresent() ? text : "";
+    }
+
+    /** Another generator may then have taken the worker ID after the read, just before a failover that lost its record. */
+    private static boolean wasFree(@Nullable WorkerRecord record, Instant readAt) {
+        return record != null
+                && (record.owner().equals(WorkerRecord.NOBODY)
+                        || record.reservedUntil().isBefore(readAt));
+    }
+
+    private static boolean isOn(Statements sql, String expression, String server) throws SQLException {
+        return sql.one(row -> server.equals(Objects.requireNonNullElse(row.getString(1), "")), "SELECT " + expression);
+    }
+
+    private boolean isStored(
+            Statements sql, String tag, int worker, WorkerRecord record, Instant readAt, Duration window)
             throws SQLException {
-        Records found = select(sql, tag, worker);
+        Records found = select(sql, tag, List.of(worker), window);
         return !found.now().isBefore(readAt)
                 && found.entries().stream().anyMatch(entry -> entry.record().equals(record));
     }

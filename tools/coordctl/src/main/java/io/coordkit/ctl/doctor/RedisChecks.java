@@ -70,7 +70,7 @@ final class RedisChecks {
     /** Passes the report of each primary on, if it contains anything. */
     void reports(Consumer<RedisInfo> each) throws InterruptedException, ExecutionException, TimeoutException {
         for (RedisInfo info : list.await(redis.reportOfPrimaries(COVERAGE))) {
-            if (info.isComplete()) {
+            if (!info.field("redis_version").isEmpty()) {
                 each.accept(info);
             } else {
                 list.check(
@@ -92,7 +92,10 @@ final class RedisChecks {
                                     info,
                                     store.settings().flag("eviction-allowed").orElse(false),
                                     list::warn);
-                        case RANGES -> RedisSuitability.requireForRanges(info, list::warn);
+                        case RANGES -> {
+                            RedisSuitability.requireHistoryForRanges(info);
+                            RedisSuitability.requireForRanges(info, list::warn);
+                        }
                         default -> {
                             if (info.mayEvict()) {
                                 list.warn(

@@ -24,6 +24,7 @@ record ReplicationChecks(Checklist list, Statements sql) {
             list.warn(risk.get());
         } else if (replication.isSemiSynchronous()) {
             settings(replication);
+            replication.earlyVisibility(database).ifPresent(list::warn);
         } else if (replication.mayHideReplicas() && !seesAllSessions()) {
             list.unchecked(
                     "Commits wait for no replica, and the account cannot see whether the server has any",
@@ -46,11 +47,6 @@ record ReplicationChecks(Checklist list, Statements sql) {
                 .forEach(setting -> list.warn(
                         "The replication becomes asynchronous as soon as the replicas disconnect",
                         "Set " + replication.name(setting) + " = ON" + SEE));
-        if (replication.semiSync("wait_point").equals("AFTER_COMMIT")) {
-            list.warn(
-                    "Other sessions see a commit before a replica has it, so they may act on one that a failover loses",
-                    "Set " + replication.name("wait_point") + " = AFTER_SYNC" + SEE);
-        }
     }
 
     /** This table needs the same privilege, and unlike the list of sessions, it says so. */

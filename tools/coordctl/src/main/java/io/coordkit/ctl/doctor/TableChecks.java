@@ -181,6 +181,7 @@ final class TableChecks {
                 .ifPresent(remedy -> list.problem("The account may not read the table", remedy));
         if (COUNTERS.contains(name)) {
             counter(table);
+            reportChanges(part, table);
             return;
         }
         if (part == SchemaPart.LOCKS

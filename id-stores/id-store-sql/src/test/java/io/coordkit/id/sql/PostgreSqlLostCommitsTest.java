@@ -1,0 +1,12 @@
+package io.coordkit.id.sql;
+
+import io.coordkit.testkit.server.SqlEndpoint;
+import org.junit.jupiter.api.Tag;
+
+@Tag("extended")
+class PostgreSqlLostCommitsTest extends LostCommitsCases {
+    @Override
+    SqlEndpoint asynchronous() {
+        return SqlEndpoint.postgreSql();
+    }
+}
