@@ -1,5 +1,7 @@
 package io.coordkit.lock.redis;
 
+import org.junit.jupiter.params.provider.ValueSource;
+import org.junit.jupiter.params.ParameterizedTest;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.lock.Hold;
@@ -59,8 +61,9 @@ abstract class RedisFailoverCases {
         }
     }
 
-    @Test
-    void demotedPrimaryBehindOneAddress_failsNoCallOfAFence() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"READONLY", "MASTERDOWN", "LOADING"})
+    void demotedPrimaryBehindOneAddress_failsNoCallOfAFence(String refusal) throws Exception {
         try (RedisEndpoint redis = RedisEndpoint.start();
                 Application application = application(RedisAddress.parse(redis.uri()));
                 LockClient locks = Patiently.open(() -> RedisLocks.on(application.redis()));
@@ -68,10 +71,30 @@ abstract class RedisFailoverCases {
             RedisFence fence = Patiently.open(() -> RedisFence.on(application.redis(), 1));
             assertThat(fence.set("{a}", "before", hold)).isTrue();
 
+            RedisServer old = redis.primary();
             RedisServer next = redis.failOver();
+            refuseWith(refusal, old, next);
 
             assertThat(fence.set("{a}", "after", hold)).isTrue();
             assertThat(next.command("GET", "{a}")).isEqualTo("after");
+        }
+    }
+
+    private static void refuseWith(String refusal, RedisServer old, RedisServer next) {
+        if (refusal.equals("MASTERDOWN")) {
+            old.command("CONFIG", "SET", "replica-serve-stale-data", "no");
+            next.command("ACL", "SETUSER", "default", "-psync", "-sync");
+            next.command("CLIENT", "KILL", "TYPE", "replica");
+            await("the link is down", () -> old.info("master_link_status").equals("down"));
+        } else if (refusal.equals("LOADING")) {
+            next.command("CONFIG", "SET", "repl-diskless-sync-delay", "0");
+            next.command("CONFIG", "SET", "rdbcompression", "no");
+            next.command("EVAL", "for i = 1, 2000 do redis.call('SET', i, string.rep('x', 1024)) end return 1", "0");
+            old.command("CONFIG", "SET", "key-load-delay", "50000"); // microseconds
+            old.command("CONFIG", "SET", "loading-process-events-interval-bytes", "1024");
+            old.command("REPLICAOF", "NO", "ONE"); // a new history, so that it must load all data
+            old.command("REPLICAOF", "127.0.0.1", Integer.toString(next.port()));
+            await("the old primary loads", () -> old.info("loading").equals("1"));
         }
     }
 

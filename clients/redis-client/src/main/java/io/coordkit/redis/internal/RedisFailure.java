@@ -15,7 +15,8 @@ public final class RedisFailure {
     public static final String SILENCE = "no answer in time";
 
     /** Redis 6.2 puts the position in the script before the error. */
-    private static final Pattern REFUSED_WRITE = Pattern.compile("^READONLY |^ERR Error running script .*-READONLY ");
+    private static final Pattern REFUSED_WRITE =
+            Pattern.compile("^(?:READONLY|MASTERDOWN|LOADING) |^ERR Error running script .*-READONLY ");
 
     private static final Pattern REFUSED_KEY = Pattern.compile("NOPERM .* to access .*key");
 
@@ -42,8 +43,9 @@ public final class RedisFailure {
     }
 
     /**
-     * Whether a replica has refused to write. This happens after a failover, on connections to the old primary. The
-     * script has then changed nothing, so it can be retried.
+     * Whether a replica has refused to write. This happens after a failover, on connections to the old primary.
+     * Until that server has caught up, it may answer {@code MASTERDOWN} or {@code LOADING} instead of {@code READONLY}.
+     * The script has then changed nothing, so it can be retried.
      */
     public static boolean isFromReplica(Throwable failure) {
         return Causes.chain(failure)

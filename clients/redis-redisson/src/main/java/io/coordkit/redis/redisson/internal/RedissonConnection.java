@@ -82,6 +82,9 @@ public final class RedissonConnection implements RedisConnection {
             if (RedisFailure.isUnknownScript(failure)) {
                 return CompletableFuture.failedStage(RedissonFailure.converted(failure));
             }
+            if (RedisFailure.isFromReplica(failure)) { // Redisson would retry some refusals for seconds, at that server
+                return reconnects.leaveReplica().thenCompose(left -> evalInPool(form, script, keys, arguments));
+            }
             replaceIfSilent(failure);
             return evalInPool(form, script, keys, arguments);
         });
