@@ -10,7 +10,10 @@ import io.coordkit.redis.internal.RedisFailure;
 import io.coordkit.redis.internal.RedisScript;
 import io.coordkit.redis.redisson.internal.RedissonConnection;
 import java.util.List;
+import java.util.Locale;
+import java.util.UUID;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.atomic.AtomicLong;
 import org.redisson.api.RedissonClient;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,6 +29,10 @@ import org.slf4j.LoggerFactory;
  * a Redis that may evict any key: one with a {@code maxmemory} and a {@code maxmemory-policy} that begins with
  * {@code allkeys}.
  *
+ * <p>A client library may send a write again, and the first copy may then arrive after a later write. So each process
+ * numbers its writes, and Redis ignores such a copy. The last number is kept for 20 minutes in a third key, whose name
+ * begins like that of the fence.
+ *
  * <p>The era is a number in your configuration. Raise it when the lock store is replaced, restored from a backup or
  * rebuilt. Tokens may then start lower, and the higher era makes fences accept them.
  *
@@ -35,6 +42,11 @@ import org.slf4j.LoggerFactory;
 public final class RedisFence {
     private static final Logger log = LoggerFactory.getLogger(RedisFence.class);
     private static final RedisScript FENCE = RedisScript.load(RedisFence.class, "fence");
+
+    /** Shared by all fences, because a holder may write the same key through several of them. */
+    private static final AtomicLong WRITES = new AtomicLong();
+
+    private static final String PROCESS = UUID.randomUUID().toString();
 
     private final RedisConnection redis;
     private final int era;
@@ -108,11 +120,13 @@ public final class RedisFence {
      * @throws org.redisson.client.RedisException if the call fails. The key may have been written nevertheless
      */
     public boolean set(String key, String value, Hold hold) {
-        return run(key, List.of(FenceMark.of(era, hold), value));
+        String number = String.format(Locale.ROOT, "%019d", WRITES.incrementAndGet());
+        return run(key, List.of(FenceMark.of(era, hold), value, number));
     }
 
     private boolean run(String key, List<String> arguments) {
-        List<String> keys = List.of(key, fenceInSlotOf(key));
+        String fence = fenceInSlotOf(key);
+        List<String> keys = List.of(key, fence, fence + ":" + PROCESS);
         try {
             check();
             List<Object> answer =

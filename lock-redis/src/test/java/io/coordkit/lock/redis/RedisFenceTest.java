@@ -8,12 +8,19 @@ import static org.assertj.core.api.Assertions.catchThrowable;
 import io.coordkit.ConfigurationException;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
+import io.coordkit.redis.internal.RedisConnection;
+import io.coordkit.redis.redisson.internal.RedissonConnection;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.RedisServer;
 import io.coordkit.testkit.server.Servers;
+import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicReference;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
@@ -66,6 +73,31 @@ class RedisFenceTest {
         assertThat(fence.set(key, "3", newer)).isTrue();
         assertThat(fence.set(key, "4", newer)).as("again").isTrue();
         assertThat(server.command("GET", key)).isEqualTo("4");
+    }
+
+    @Test
+    void lateCopyOfAWrite_undoesNoLaterWrite() {
+        RedisConnection redis = RedissonConnection.using(redisson);
+        List<Callable<?>> copies = new ArrayList<>();
+        RedisFence recorded = RedisFence.on(
+                (RedisConnection) Proxy.newProxyInstance(
+                        getClass().getClassLoader(), new Class<?>[] {RedisConnection.class}, (self, method, values) -> {
+                            if (method.getName().equals("eval")) {
+                                copies.add(() -> ((CompletionStage<?>) method.invoke(redis, values))
+                                        .toCompletableFuture()
+                                        .join());
+                            }
+                            return method.invoke(redis, values);
+                        }),
+                0);
+        RedisFence another = RedisFence.using(redisson, 0);
+
+        assertThat(recorded.set(key, "9", newer)).isTrue();
+        assertThat(another.set(key, "8", newer)).isTrue();
+        assertThat(another.enter(key, newer)).isTrue();
+        assertThat(copies).isNotEmpty().allSatisfy(Callable::call);
+
+        assertThat(server.command("GET", key)).isEqualTo("8");
     }
 
     @Test
