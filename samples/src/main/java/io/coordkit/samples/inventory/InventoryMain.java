@@ -126,11 +126,11 @@ public final class InventoryMain implements Callable<Integer> {
         Database own = db.database();
         try (Lifetime lifetime = new Lifetime()) {
             Connection connection = service.connection(lifetime);
+            Access access = Secret.fromEnvironment(service.bind());
             CoordkitConfig settings = CoordkitConfig.fromMap(service.lockSettings(lockTtl));
             // A mistyped lock store must fail here. It would raise the era below, and so fence off the running
             // instances.
             Coordkit.open(settings).close();
-            Access access = Secret.fromEnvironment();
             HikariDataSource database = lifetime.owns(own.open());
             Stock stock = Stock.in(database);
             Optional<StockRoomTables> room = StockRoomTables.in(database);

@@ -140,7 +140,7 @@ public final class OrderMain implements Callable<Integer> {
         CoordkitConfig settings = settings();
         try (Lifetime lifetime = new Lifetime()) {
             Connection connection = service.connection(lifetime);
-            Access access = Secret.fromEnvironment();
+            Access access = Secret.fromEnvironment(service.bind());
             HikariDataSource database = lifetime.owns(own.open());
             OrderStore store = OrderStore.in(database);
             List<String> pending = store.inState("PENDING");

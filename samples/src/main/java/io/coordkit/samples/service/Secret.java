@@ -2,6 +2,8 @@ package io.coordkit.samples.service;
 
 import io.coordkit.txn.grpc.Access;
 import java.io.IOException;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.nio.charset.CharacterCodingException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -23,11 +25,17 @@ public final class Secret {
     /**
      * Reads the secret from the environment. Without a secret, access is open, and a warning is printed.
      *
-     * @throws StartupException if the secret is malformed
+     * @param bind the address that the service listens on
+     * @throws StartupException if the secret is malformed, or is missing although other machines can connect
      */
-    public static Access fromEnvironment() {
+    public static Access fromEnvironment(String bind) {
         String secret = System.getenv(VARIABLE);
         if (secret == null) {
+            InetAddress address = new InetSocketAddress(bind, 0).getAddress();
+            if (address == null || !address.isLoopbackAddress()) {
+                throw new StartupException("--bind=" + bind + " lets other machines confirm and cancel transactions."
+                        + " Set " + VARIABLE + " to the same secret for both services, or use --bind=127.0.0.1");
+            }
             System.out.println(VARIABLE + " is not set, so everyone who can reach this port can confirm and cancel"
                     + " transactions and ask for their outcome");
             return Access.open();

@@ -50,8 +50,7 @@ public final class ServiceOptions {
     @Option(
             names = "--bind",
             paramLabel = "HOST",
-            description =
-                    "The address to listen on. With 0.0.0.0, other machines can connect; then set COORDKIT_SECRET.")
+            description = "The address to listen on. Any but a loopback address needs the variable COORDKIT_SECRET.")
     private String bind = "127.0.0.1";
 
     @Mixin
