@@ -2,11 +2,8 @@ package io.coordkit.internal;
 
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.KeyPrefix;
-import io.coordkit.internal.logging.SecretMasking;
-import io.coordkit.sql.JdbcUrl;
+import io.coordkit.internal.logging.Addresses;
 import java.util.Optional;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 
 /**
  * Where one component of Coordkit keeps its data. The application logs this at its start, and coordctl and the console
@@ -17,16 +14,9 @@ import java.util.regex.Pattern;
  * @param data such as {@code tables shop.coordkit_lock} or {@code key prefix shop}; empty for a directory or for memory
  */
 public record StoreUse(String part, String address, String data) {
-    /** Up to the parameters of a URL without an account. An {@code @} in them, as in {@code user=a@b}, ends no account. */
-    private static final Pattern PLAIN = Pattern.compile("[\\w:+-]+//(?:[\\w.-]++(?::\\d+)?,?)++/[\\w./-]*(?=[?;])");
-
     /** Removes the account and the parameters from the address. */
     public StoreUse {
-        Matcher plain = PLAIN.matcher(address.strip());
-        address = plain.lookingAt()
-                ? plain.group()
-                : JdbcUrl.place(SecretMasking.hide(address.strip()).replace("//***@", "//"))
-                        .replaceFirst("(?s)^[^/]*@", ""); // an account in an address without a scheme
+        address = Addresses.place(address);
     }
 
     /** For a SQL database. The tables are qualified names, separated by commas. */

@@ -1,5 +1,6 @@
 package io.coordkit.sql;
 
+import io.coordkit.internal.logging.Addresses;
 import io.coordkit.internal.sql.Dialect;
 import java.time.Duration;
 import java.util.Map;
@@ -11,10 +12,11 @@ public final class JdbcUrl {
 
     /**
      * Returns the URL without its parameters and credentials, so that messages contain no secrets. MySQL's driver also
-     * accepts hosts in parentheses. These are removed too, because they can contain passwords.
+     * accepts hosts in parentheses. These are removed too, because they can contain passwords. Returns {@code ***} for
+     * a malformed URL, in which any part may be a piece of a password.
      */
     public static String place(String jdbcUrl) {
-        return jdbcUrl.split("[?;(]", 2)[0].replaceFirst("//.*@", "//");
+        return Addresses.place(jdbcUrl);
     }
 
     /**

@@ -11,9 +11,13 @@ public final class PercentEncoding {
      * Replaces percent-encoded characters, for example {@code %40} by {@code @}. A plus sign stays a plus sign. In HTML
      * forms it would stand for a blank.
      *
-     * @param encoded a part of a valid URI
+     * @throws IllegalArgumentException if a percent sign begins no such character. The message quotes nothing
      */
     public static String decode(String encoded) {
-        return URLDecoder.decode(encoded.replace("+", "%2B"), StandardCharsets.UTF_8);
+        try {
+            return URLDecoder.decode(encoded.replace("+", "%2B"), StandardCharsets.UTF_8);
+        } catch (IllegalArgumentException e) { // not passed on, because it quotes a part of the text
+            throw new IllegalArgumentException("The URI has a percent sign that encodes nothing. Write it as %25");
+        }
     }
 }

@@ -10,7 +10,6 @@ import io.coordkit.internal.logging.LogText;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.spi.DestinationProvider;
 import io.coordkit.saga.spi.SagaEndpoint;
-import io.coordkit.sql.JdbcUrl;
 import io.coordkit.txn.TxnService;
 import io.coordkit.txn.internal.BranchEndpointProvider;
 import io.coordkit.txn.internal.TransportProvider;
@@ -158,10 +157,8 @@ public record Peer(String name, String url, @Nullable Object client, Settings se
                     StoreUri.of("URI of " + what, text, providers, schemes, "http://stock:8080/coordkit", modules);
             return byUri.apply(uri.provider(), URI.create(uri.text()));
         } catch (URISyntaxException e) { // its message has the whole URL, which may contain a secret
-            String shown =
-                    JdbcUrl.place(url.replaceFirst("(?s)^(\\w+://)?.*@", "$1")).split("#", 2)[0];
-            throw new ConfigurationException("The URI '" + shown + "' of " + what + " is malformed: " + e.getReason()
-                    + " at index " + e.getIndex());
+            throw new ConfigurationException(
+                    "The URI of " + what + " is malformed: " + e.getReason() + " at index " + e.getIndex());
         }
     }
 

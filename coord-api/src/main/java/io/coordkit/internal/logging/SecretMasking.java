@@ -20,33 +20,40 @@ import org.jspecify.annotations.Nullable;
  * the query of a URL, it also recognizes keys, tokens and signatures, such as {@code ?api_key=...}. If the end of a secret is uncertain, the text after the secret is hidden too.
  */
 public final class SecretMasking {
-    private static final String HIDDEN = "***";
+    static final String HIDDEN = "***";
 
-    /** Matches a user and a password, but not the form of a URI that Coordkit's own messages show. */
-    private static final Pattern LOGIN = Pattern.compile("//(?!\\[+user:]?password@])[^\\s'\"]*@");
     /**
-     * Matches a secret and all text up to the next setting, because a password may contain blanks, quotes and
-     * parentheses. It does not match a secret that is already hidden, so the sentence after it stays.
+     * Matches a user and a password, but not the form of a URI that Coordkit's own messages show. After a colon without a
+     * port, the password may contain blanks and quotes.
+     */
+    private static final Pattern LOGIN = Pattern.compile(
+            "(?<!file:|file:/)//(?!\\[+user:]?password@])(?:[\\w.%-]*:(?!(?:\\d+|port|PORT)\\b)[^\\r\\n]*|[^\\s'\"]*)@");
+
+    /**
+     * Matches a secret and the rest of its line, because a password may contain every character, also the one that ends
+     * a setting. It does not match a secret that is already hidden, so the sentence after it stays.
      */
     private static final Pattern SETTING = Pattern.compile(
-            "(?i)((?:password|passwd|pwd|passphrase|secret)[\\w.-]*=)(?!\\*{3}[.,:)'\"]?(?:\\s|$))[^&;\\r\\n]+");
+            "(?i)((?:password|passwd|pwd|passphrase|secret)[\\w.-]*=)(?!\\*{3}[.,:)'\"]?(?:\\s|$))[^\\r\\n]+");
 
     /** Outside a URL, words such as {@code key} and {@code token} name the keys of messages and fencing tokens. */
     private static final Pattern PARAMETER =
             Pattern.compile("(?i)([?&](?:[\\w.-]*(?:key|token|signature|credentials?|auth"
                     + "|authorization|jwt)|sig|code|pass)=)(?!\\*{3}[.,:)'\"]?(?:\\s|$))[^&\\s\"]+");
 
+    /** H2 takes the end of a password with a semicolon for a setting, and names it in the error with this code. */
+    private static final Pattern UNKNOWN_TO_H2 = Pattern.compile("\".*\"(?=[^\"]*\\[90113-)");
+
     private SecretMasking() {}
 
     /** Returns the text with {@code ***} in place of its secrets. */
-    public static String hide(String text) {
-        boolean login = text.contains("//") && text.contains("@");
-        String withoutLogin = login ? LOGIN.matcher(text).replaceAll("//" + HIDDEN + "@") : text;
-        if (text.indexOf('=') < 0) {
-            return withoutLogin;
+    public static String hide(String given) {
+        String text = given.contains("[90113-") ? UNKNOWN_TO_H2.matcher(given).replaceAll(HIDDEN) : given;
+        if (text.indexOf('=') >= 0) { // first, because an @ in such a secret would look like the end of a login
+            text = SETTING.matcher(text).replaceAll("$1" + HIDDEN);
+            text = PARAMETER.matcher(text).replaceAll("$1" + HIDDEN);
         }
-        String withoutSettings = SETTING.matcher(withoutLogin).replaceAll("$1" + HIDDEN);
-        return PARAMETER.matcher(withoutSettings).replaceAll("$1" + HIDDEN);
+        return text.contains("//") && text.contains("@") ? LOGIN.matcher(text).replaceAll("//" + HIDDEN + "@") : text;
     }
 
     /**

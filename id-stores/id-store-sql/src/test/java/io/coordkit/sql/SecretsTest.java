@@ -24,8 +24,8 @@ class SecretsTest {
 
     @ParameterizedTest
     @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
-                    No suitable driver found for jdbc:x://db/shop?user=app&password=ge'h eim&a=b | No suitable driver found for jdbc:x://db/shop?user=app&password=***&a=b
-                    Refused jdbc:h2:/data/shop;USER=sa;PASSWORD=file user;CIPHER=AES | Refused jdbc:h2:/data/shop;USER=sa;PASSWORD=***;CIPHER=AES
+                    No suitable driver found for jdbc:x://db/shop?user=app&password=ge'h eim&a=b | No suitable driver found for jdbc:x://db/shop?user=app&password=***
+                    Refused jdbc:h2:/data/shop;USER=sa;PASSWORD=file user;CIPHER=AES | Refused jdbc:h2:/data/shop;USER=sa;PASSWORD=***
                     near '//app:geheim@db/shop' | near '//***@db/shop'
                     redis://:ge@heim@db:6379 is down | redis://***@db:6379 is down
                     at address=(host=db)(password=geheim) | at address=(host=db)(password=***

@@ -179,7 +179,7 @@ class RedisLocksTest {
                 .satisfies(thrown -> assertThat(trace(thrown)).doesNotContain("secret"));
         assertThatThrownBy(() -> RedisLocks.connect("redis://127.0.0.1:" + nobody + "/x"))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("'x'");
+                .hasMessageContaining("invalid database");
     }
 
     private static String trace(Throwable thrown) {

@@ -20,7 +20,7 @@ final class RedlockUri {
     static List<RedisAddress> parse(URI uri) {
         String scheme = ServerUris.scheme(uri);
         if (!List.of("redlock", "redlocks").contains(scheme) || uri.getRawAuthority() == null) {
-            throw new ConfigurationException(FORM + ", was scheme '" + uri.getScheme() + "'");
+            throw new ConfigurationException(FORM + ", but has another scheme or no host");
         }
         return ServerUris.split(uri, scheme.equals("redlocks"), FORM);
     }

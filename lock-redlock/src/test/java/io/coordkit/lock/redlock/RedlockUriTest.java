@@ -48,11 +48,11 @@ class RedlockUriTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "redlock://a,,b        | host ''",
-                "redlock://a,b:x,c     | b:x",
-                "redlock://a,b,c/x     | database 'x'",
-                "redis://a,b,c         | scheme 'redis'",
-                "redlock:///           | scheme 'redlock'"
+                "redlock://a,,b        | invalid host or port",
+                "redlock://a,b:x,c     | invalid host or port",
+                "redlock://a,b,c/x     | invalid database",
+                "redis://a,b,c         | another scheme or no host",
+                "redlock:///           | another scheme or no host"
             })
     void malformedUriOfAllNodes_isRefused(String uri, String message) {
         assertThatThrownBy(() -> RedlockUri.parse(URI.create(uri)))
@@ -64,10 +64,10 @@ class RedlockUriTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "redlock://a           | scheme 'redlock'",
+                "redlock://a           | another scheme or no host",
                 "redis://a,b           | 2 hosts",
                 "redis://u:secret^@a   | at index",
-                "redis:a               | scheme 'redis'"
+                "redis:a               | another scheme or no host"
             })
     void malformedUriOfOneNode_isRefusedWithoutPassword(String uri, String message) {
         assertThatThrownBy(() -> RedlockConnection.node(uri))

@@ -3,6 +3,7 @@ package io.coordkit.samples.checkout;
 import io.coordkit.samples.service.Lifetime;
 import io.coordkit.samples.service.LockChoice;
 import io.coordkit.samples.service.LockStore;
+import io.coordkit.sql.JdbcUrl;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -81,8 +82,6 @@ record EmbeddedLocks(List<String> flags, String description) {
 
     private static String describe(LockChoice locks) {
         // Both the account and the parameters of a URI may contain a secret.
-        return locks.store() == LockStore.MEMORY
-                ? "Locks in memory"
-                : "Locks at " + locks.address().replaceFirst("//[^/]*@", "//").replaceFirst("[?#].*", "");
+        return locks.store() == LockStore.MEMORY ? "Locks in memory" : "Locks at " + JdbcUrl.place(locks.address());
     }
 }

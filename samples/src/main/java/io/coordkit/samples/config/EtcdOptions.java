@@ -1,6 +1,5 @@
 package io.coordkit.samples.config;
 
-import io.coordkit.samples.service.Shown;
 import io.coordkit.samples.service.StartupException;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
@@ -68,8 +67,7 @@ final class EtcdOptions implements Source, AutoCloseable {
     static EtcdOptions open(String place, String address, String program) {
         if (!FORMAT.matcher(address).matches()) {
             throw new StartupException(
-                    place + " must look like etcd://HOST:PORT[,HOST:PORT...], without a user and a password, was "
-                            + Shown.quoted(address.replaceFirst("//.*@", "//")));
+                    place + " must look like etcd://HOST:PORT[,HOST:PORT...], without a user and a password");
         }
         List<URI> members = Arrays.stream(address.substring("etcd://".length()).split(","))
                 .map(member -> URI.create("http://" + member))

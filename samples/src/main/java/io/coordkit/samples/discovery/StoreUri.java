@@ -52,7 +52,7 @@ public record StoreUri(Kind kind, List<String> servers, Optional<String> service
         if (!matcher.matches()) {
             throw new IllegalArgumentException(
                     "must look like etcd://HOST:PORT/SERVICE or zookeeper://HOST:PORT/SERVICE,"
-                            + " without a user and a password, was '" + text.replaceFirst("//.*@", "//") + "'");
+                            + " without a user and a password");
         }
         List<String> servers = List.of(matcher.group(2).split(","));
         for (String server : servers) {

@@ -1,6 +1,5 @@
 package io.coordkit.samples.limits;
 
-import io.coordkit.samples.service.Shown;
 import io.coordkit.samples.service.StartupException;
 import java.time.Duration;
 import java.util.Optional;
@@ -31,8 +30,8 @@ final class LimitRedis {
     /** @param timeout how long to wait for a connection, and for an answer */
     static RedissonClient open(String address, Optional<String> password, Duration timeout) {
         if (!FORMAT.matcher(address).matches()) {
-            throw new StartupException("--limit-redis must look like redis://HOST:PORT, was "
-                    + Shown.quoted(address.replaceFirst("//.*@", "//")) + ". Set its password in " + PASSWORD);
+            throw new StartupException(
+                    "--limit-redis must look like redis://HOST:PORT. Set its password in " + PASSWORD);
         }
         Config config = new Config();
         config.setLazyInitialization(true);

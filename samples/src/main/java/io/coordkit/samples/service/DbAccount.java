@@ -1,5 +1,6 @@
 package io.coordkit.samples.service;
 
+import io.coordkit.sql.JdbcUrl;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -55,7 +56,7 @@ public final class DbAccount {
     public void refuse(DbKind when, String flag, @Nullable Object value) {
         if (kind() == when && value != null) {
             throw new StartupException(flag + " cannot be used with --db=" + when + ", was '"
-                    + (flag.endsWith("-db") || flag.endsWith("-url") ? ServerUrl.tellable(value.toString()) : value)
+                    + (flag.endsWith("-db") || flag.endsWith("-url") ? JdbcUrl.place(value.toString()) : value)
                     + "'");
         }
     }

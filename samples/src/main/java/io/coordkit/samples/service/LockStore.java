@@ -47,8 +47,8 @@ public enum LockStore {
     void requireScheme(String flag, String uri) {
         String scheme = uri.contains(":") ? uri.substring(0, uri.indexOf(':')) : "";
         if (!schemes.contains(scheme)) {
-            throw new StartupException(flag + " must look like " + defaultUri + " with --lock=" + this
-                    + ", but its scheme was '" + scheme + "'");
+            throw new StartupException(
+                    flag + " must look like " + defaultUri + " with --lock=" + this + ", but has another scheme");
         }
     }
 

@@ -30,7 +30,7 @@ public record ServerUrl(DbKind kind, String text) {
     public static ServerUrl parse(DbKind kind, String flag, String value) {
         Matcher matcher = FORMAT.matcher(value);
         if (!matcher.matches() || !matcher.group(2).equals(kind.toString())) {
-            throw new StartupException(flag + " must look like " + shape(kind) + ", was '" + tellable(value) + "'");
+            throw new StartupException(flag + " must look like " + shape(kind));
         }
         names(matcher.group(3))
                 .filter(name -> name.contains("password"))
@@ -63,10 +63,5 @@ public record ServerUrl(DbKind kind, String text) {
                 : Arrays.stream(parameters.split("&", -1))
                         .map(parameter -> URLDecoder.decode(parameter.split("=", 2)[0], StandardCharsets.UTF_8))
                         .map(name -> name.strip().toLowerCase(Locale.ROOT));
-    }
-
-    /** Removes every part of the value that may be a secret. */
-    static String tellable(String value) {
-        return value.split("[?;(]", 2)[0].replaceFirst("//.*@", "//");
     }
 }

@@ -1,6 +1,7 @@
 package io.coordkit.samples.checkout;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
 
 import io.coordkit.samples.inventory.InventoryMain;
 import io.coordkit.samples.order.OrderMain;
@@ -69,6 +70,15 @@ class RefusalTest {
         assertRefused(InventoryMain.class, inventory("redis://" + nowhere, "--fence-era", "-1"), "--fence-era", "-1");
     }
 
+    /** Without the rejection, the services would fail at their lock store, before they listen. */
+    @Test
+    void openAddressWithoutASecret_isRefused() {
+        assumeThat(System.getenv("COORDKIT_SECRET")).isNull();
+        assertRefused(OrderMain.class, order("redis://" + nowhere, "--bind=0.0.0.0"), "--bind", "COORDKIT_SECRET");
+        assertRefused(
+                InventoryMain.class, inventory("redis://" + nowhere, "--bind=0.0.0.0"), "--bind", "COORDKIT_SECRET");
+    }
+
     @Test
     void wrongLockStore_isRefused() throws Exception {
         String orders = Orders.file(directory, "O", 1).toString();
@@ -83,7 +93,7 @@ class RefusalTest {
                 List.of("--orders", orders, "--lock=etcd", "--lock-uri", "zk://" + nowhere),
                 "--lock-uri",
                 "etcd://",
-                "zk");
+                "another scheme");
         assertRefused(CheckoutMain.class, List.of("--order", nowhere, "--lock=etcd"), "--order", "--lock");
         assertRefused(CheckoutMain.class, List.of("--console"), "--console needs --page");
         assertRefused(
@@ -151,7 +161,7 @@ class RefusalTest {
                         "--redis",
                         "redis://" + nowhere),
                 nowhere);
-        assertRefused(OrderMain.class, order("rides://" + nowhere), "redis://", "rides");
+        assertRefused(OrderMain.class, order("rides://" + nowhere), "redis://", "another scheme");
     }
 
     @Test

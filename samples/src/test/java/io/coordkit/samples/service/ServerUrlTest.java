@@ -56,11 +56,10 @@ class ServerUrlTest {
                 "jdbc:mysql:///orders",
                 "jdbc:postgresql://h/orders"
             })
-    void malformedUrl_isRefused_withTheValue(String url) {
+    void malformedUrl_isRefused_withTheRightForm(String url) {
         assertThatThrownBy(() -> ServerUrl.parse(MYSQL, FLAG, url))
                 .isInstanceOf(StartupException.class)
-                .hasMessageContaining(FLAG + " must look like jdbc:mysql://")
-                .hasMessageContaining("was '" + url + "'");
+                .hasMessageContaining(FLAG + " must look like jdbc:mysql://");
     }
 
     @Test

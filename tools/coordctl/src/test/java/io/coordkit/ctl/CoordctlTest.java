@@ -56,10 +56,10 @@ class CoordctlTest {
         assertThat(run.err()).contains("WRONGPASS").doesNotContain("s3cret");
     }
 
-    /** PostgreSQL's driver logs a malformed URL as a whole. */
+    /** PostgreSQL's driver rejects this port, and uses the JDK's log. */
     @Test
     void logsOfDrivers_containNoSecret(@TempDir Path folder) throws IOException {
-        Map<String, String> variables = Map.of("COORDCTL_URI", "jdbc:postgresql://127.0.0.1/a/b?password=s3cret");
+        Map<String, String> variables = Map.of("COORDCTL_URI", "jdbc:postgresql://127.0.0.1:99999/a?password=s3cret");
         try (CtlProcess process = CtlProcess.start(folder, variables, "lock", "run", "x", "-v", "--", "true")) {
             assertThat(process.awaitEnd().err())
                     .contains("WARNING org.postgresql")

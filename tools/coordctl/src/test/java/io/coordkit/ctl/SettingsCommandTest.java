@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
+import io.coordkit.testkit.internal.PastedPasswords;
 import io.coordkit.testkit.server.Servers;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -15,9 +16,23 @@ import java.util.Properties;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
 
 @Tag("extended")
 class SettingsCommandTest {
+    private static final PastedPasswords PASSWORDS = new PastedPasswords();
+
+    @ParameterizedTest
+    @MethodSource("io.coordkit.testkit.internal.PastedPasswords#forms")
+    void passwordInAnAddress_isNotShown(String form, @TempDir Path empty) {
+        PASSWORDS.assertHidden(form, empty, settings -> {
+            Ctl run = Ctl.with(settings, "settings");
+            assertThat(run.out()).contains(settings.keySet());
+            return run.toString();
+        });
+    }
+
     @Test
     void stores_areThoseOfTheApplication_beforeAndAfterItsStart(@TempDir Path folder) throws Exception {
         ScratchDatabase database = ScratchDatabase.on(Servers.shared().postgreSql());

@@ -8,7 +8,7 @@ import io.coordkit.config.internal.TccSetting;
 import io.coordkit.config.internal.TlsKeys;
 import io.coordkit.internal.admission.CallLimit;
 import io.coordkit.internal.classpath.VersionConflict;
-import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.Addresses;
 import io.coordkit.internal.tls.TlsFiles;
 import io.coordkit.txn.internal.BranchEndpointProvider;
 import io.coordkit.txn.internal.TransportProvider;
@@ -85,6 +85,7 @@ class GrpcEndpointProvider implements BranchEndpointProvider, TransportProvider 
     }
 
     static ManagedChannel channel(URI uri, Settings settings) {
+        Addresses.check("Participant URI", uri.toString());
         Matcher balance = BALANCE.matcher(uri.toString());
         return balance.matches()
                 ? channel(URI.create(balance.group(1)), settings, Boolean.parseBoolean(balance.group(2)))
@@ -109,8 +110,7 @@ class GrpcEndpointProvider implements BranchEndpointProvider, TransportProvider 
         }
         boolean bare = uri.getRawPath() == null || uri.getRawPath().isEmpty();
         if (uri.getHost() == null || uri.getPort() < 1 || !bare) {
-            throw new ConfigurationException(
-                    "Participant URI must be " + FORMS + ", was '" + LogText.excerpt(uri) + "'");
+            throw new ConfigurationException("Participant URI must be " + FORMS);
         }
         return build(
                 Grpc.newChannelBuilderForAddress(uri.getHost(), uri.getPort(), credentials(uri, settings)), balanced);

@@ -323,12 +323,12 @@ class GrpcWireTest {
     }
 
     @Test
-    void badAddressesAndTimeouts_areRefusedByTheirValue() {
+    void badAddressesAndTimeouts_areRefused() {
         GrpcEndpointProvider provider = new GrpcEndpointProvider();
         for (String bad : new String[] {"grpc://host", "grpc:host:1", "grpc://h:1/path", "grpcs://h:0"}) {
             assertThatThrownBy(() -> provider.open(URI.create(bad), Settings.NONE, Duration.ofSeconds(5)))
                     .isInstanceOf(ConfigurationException.class)
-                    .hasMessageContaining(bad);
+                    .hasMessageContaining("must be grpc://host:port");
         }
         try (Loopback server = new Loopback(GrpcParticipants.service(Map.of(), Access.open()))) {
             assertThatIllegalArgumentException()

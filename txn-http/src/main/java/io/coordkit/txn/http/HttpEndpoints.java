@@ -4,6 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.internal.admission.CallLimit;
 import io.coordkit.internal.concurrent.CancellableStages;
+import io.coordkit.internal.logging.Addresses;
 import io.coordkit.outbox.internal.RemoteDestination;
 import io.coordkit.outbox.spi.DestinationProvider;
 import io.coordkit.saga.spi.SagaEndpoint;
@@ -148,6 +149,7 @@ public final class HttpEndpoints {
         if (!"http".equalsIgnoreCase(url.getScheme()) && !"https".equalsIgnoreCase(url.getScheme())) {
             throw new ConfigurationException(forms + ", but has another scheme");
         }
+        Addresses.check("The URL of an endpoint", url.toString());
         if (url.getHost() == null || url.getPort() == 0 || url.getPort() > 65_535) {
             throw new ConfigurationException(
                     forms + ", but has no valid host and port. The name of a host cannot contain underscores");

@@ -4,7 +4,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.Settings;
 import io.coordkit.config.internal.Credentials;
 import io.coordkit.config.internal.PercentEncoding;
-import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.Addresses;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Arrays;
@@ -40,9 +40,10 @@ public final class EtcdAddress {
     /**
      * Parses a URI.
      *
-     * @throws ConfigurationException if it is malformed. The message leaves out the user and the password
+     * @throws ConfigurationException if it is malformed. The message quotes at most its scheme
      */
     public static EtcdAddress parse(String uri) {
+        Addresses.check("etcd URI", uri);
         Matcher parts = PARTS.matcher(uri);
         if (!parts.matches()) {
             Matcher scheme = Pattern.compile("(\\w+)://").matcher(uri);
@@ -50,8 +51,8 @@ public final class EtcdAddress {
         }
         String path = parts.group("path");
         if (path != null && !path.equals("/")) {
-            throw new ConfigurationException(FORM + ", was followed by '" + LogText.excerpt(path)
-                    + "'. For a prefix of all keys, use the setting key-prefix");
+            throw new ConfigurationException(
+                    FORM + ", but has a path. For a prefix of all keys, use the setting key-prefix");
         }
         boolean tls = parts.group("scheme").equals("etcds");
         List<URI> endpoints = Arrays.stream(parts.group("members").split(",", -1))
@@ -66,10 +67,10 @@ public final class EtcdAddress {
             if (uri.getHost() != null) {
                 return uri.getPort() >= 0 ? uri : new URI(uri + ":" + DEFAULT_PORT);
             }
-        } catch (URISyntaxException malformed) {
-            throw new ConfigurationException(FORM + ", has the host '" + member + "'", malformed);
+        } catch (URISyntaxException malformed) { // not passed on, because it quotes the text
+            throw new ConfigurationException(FORM + ", but has an invalid host or port");
         }
-        throw new ConfigurationException(FORM + ", has the host '" + member + "'");
+        throw new ConfigurationException(FORM + ", but has an invalid host or port");
     }
 
     private static String decoded(Matcher parts, String name) {

@@ -52,9 +52,9 @@ class EtcdAddressTest {
             value = {
                 "redis://a            | redis",
                 "etcd:///             | host",
-                "etcd://a,,b          | host ''",
-                "etcd://a,b:x         | b:x",
-                "etcd://a/prefix      | /prefix",
+                "etcd://a,,b          | invalid host or port",
+                "etcd://a,b:x         | invalid host or port",
+                "etcd://a/prefix      | key-prefix",
                 "etcd://secret@a      | without a password",
                 "etcd://:secret@a     | without a user",
                 "etcd://u:secret%@a   | %25"

@@ -5,7 +5,7 @@ import io.coordkit.config.Settings;
 import io.coordkit.config.internal.Credentials;
 import io.coordkit.config.internal.PercentEncoding;
 import io.coordkit.config.internal.StoreSetting;
-import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.Addresses;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.ArrayList;
@@ -77,7 +77,7 @@ public record RedisAddress(
     /**
      * Parses the URI of a server, of sentinels or of a cluster.
      *
-     * @throws ConfigurationException if the URI is malformed. The message does not contain the password
+     * @throws ConfigurationException if the URI is malformed. The message quotes no part of it
      */
     public static RedisAddress parse(String uri) {
         try {
@@ -91,12 +91,13 @@ public record RedisAddress(
     public static RedisAddress of(URI uri) {
         String scheme = uri.getScheme() == null ? null : uri.getScheme().toLowerCase(Locale.ROOT);
         if (scheme == null || !SCHEMES.contains(scheme)) {
-            throw Topology.STANDALONE.refuse("or have one of the schemes "
-                    + SCHEMES.stream().sorted().toList() + ", was '" + LogText.excerpt(scheme) + "'");
+            throw Topology.STANDALONE.refuse(
+                    "or have one of the schemes " + SCHEMES.stream().sorted().toList());
         }
         Topology topology = scheme.endsWith("+sentinel")
                 ? Topology.SENTINEL
                 : scheme.endsWith("+cluster") ? Topology.CLUSTER : Topology.STANDALONE;
+        Addresses.check("Redis URI", uri.toString());
         String authority = uri.getRawAuthority();
         if (authority == null) {
             throw topology.refuse("has no host");
@@ -133,7 +134,7 @@ public record RedisAddress(
             nodes.add(node(topology, host));
         }
         if (topology == Topology.STANDALONE && nodes.size() > 1) {
-            throw topology.refuse("has the hosts '" + hosts + "'; several are for +sentinel and +cluster");
+            throw topology.refuse("but has several hosts. These are for +sentinel and +cluster");
         }
         return List.copyOf(nodes);
     }
@@ -145,9 +146,9 @@ public record RedisAddress(
                 return uri.getHost() + ":" + (uri.getPort() < 0 ? topology.defaultPort : uri.getPort());
             }
         } catch (URISyntaxException malformed) {
-            throw topology.refuse("has the host '" + host + "'");
+            throw topology.refuse("but has an invalid host or port");
         }
-        throw topology.refuse("has the host '" + host + "'");
+        throw topology.refuse("but has an invalid host or port");
     }
 
     private static List<String> path(URI uri) {
@@ -162,7 +163,7 @@ public record RedisAddress(
         }
         String text = String.join("/", path);
         if (topology == Topology.CLUSTER) {
-            throw topology.refuse("was followed by '" + text + "'");
+            throw topology.refuse("but has a path");
         }
         try {
             int database = Integer.parseInt(text);
@@ -170,9 +171,9 @@ public record RedisAddress(
                 return database;
             }
         } catch (NumberFormatException e) {
-            throw topology.refuse("has the database '" + text + "'");
+            throw topology.refuse("but has an invalid database");
         }
-        throw topology.refuse("has the database '" + text + "'");
+        throw topology.refuse("but has an invalid database");
     }
 
     private static String password(Topology topology, String raw) {

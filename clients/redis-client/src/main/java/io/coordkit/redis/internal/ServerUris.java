@@ -2,6 +2,7 @@ package io.coordkit.redis.internal;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.internal.PercentEncoding;
+import io.coordkit.internal.logging.Addresses;
 import io.coordkit.redis.internal.RedisAddress.Topology;
 import java.net.URI;
 import java.net.URISyntaxException;
@@ -9,7 +10,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 
-/** Parses the URIs of single Redis servers. Error messages do not contain the password. */
+/** Parses the URIs of single Redis servers. Error messages quote no part of a URI. */
 public final class ServerUris {
     private static final int DEFAULT_PORT = 6379;
 
@@ -25,7 +26,7 @@ public final class ServerUris {
         URI parsed = parsed(uri, form);
         String scheme = scheme(parsed);
         if (!List.of("redis", "rediss").contains(scheme) || parsed.getRawAuthority() == null) {
-            throw new ConfigurationException(form + ", was scheme '" + parsed.getScheme() + "'");
+            throw new ConfigurationException(form + ", but has another scheme or no host");
         }
         List<RedisAddress> one = split(parsed, scheme.equals("rediss"), form);
         if (one.size() != 1) {
@@ -40,6 +41,7 @@ public final class ServerUris {
      * @param form describes the right form in error messages
      */
     public static List<RedisAddress> split(URI uri, boolean tls, String form) {
+        Addresses.check("Redis URI", uri.toString());
         String authority = uri.getRawAuthority();
         int at = authority.lastIndexOf('@');
         String credentials = at < 0 ? "" : authority.substring(0, at);
@@ -60,7 +62,7 @@ public final class ServerUris {
     }
 
     private static String node(String host, String form) {
-        String hint = form + ", has the host '" + host + "'";
+        String hint = form + ", but has an invalid host or port";
         URI uri = parsed("redis://" + host, hint);
         if (uri.getHost() == null) {
             throw new ConfigurationException(hint);
@@ -75,8 +77,8 @@ public final class ServerUris {
         }
         try {
             return Integer.parseInt(path.substring(1));
-        } catch (NumberFormatException e) {
-            throw new ConfigurationException(form + ", has the database '" + path.substring(1) + "'", e);
+        } catch (NumberFormatException e) { // not passed on, because it quotes the text
+            throw new ConfigurationException(form + ", but has an invalid database");
         }
     }
 

@@ -70,24 +70,26 @@ class RedisAddressTest {
     @CsvSource(
             delimiter = '|',
             value = {
-                "http://h | 'http'",
-                "redis+nosuch://u:secret@h | 'redis+nosuch'",
+                "http://h | one of the schemes",
+                "redis+nosuch://u:secret@h | one of the schemes",
                 "redis:h | no host",
                 "redis:///1 | no host",
-                "redis://a,b | 'a,b'",
-                "redis+cluster://a,,b | ''",
-                "redis+cluster://a,b_c:1 | 'b_c:1'",
-                "redis+cluster://a:99999,b | 'a:99999'",
-                "redis+cluster://a:x,b | 'a:x'",
-                "redis+cluster://a,b/1 | '1'",
+                "redis://a,b | several hosts",
+                "redis+cluster://a,,b | invalid host or port",
+                "redis+cluster://a,b_c:1 | invalid host or port",
+                "redis+cluster://a:99999,b | invalid host or port",
+                "redis+cluster://a:x,b | invalid host or port",
+                "redis+cluster://a,b/1 | has a path",
                 "redis+sentinel://u:secret@a,b | no master-name",
-                "redis+sentinel://a,b/main/x | 'x'",
-                "redis://u:secret@h/-1 | '-1'",
+                "redis+sentinel://a,b/main/x | invalid database",
+                "redis://u:secret@h/-1 | invalid database",
                 "redis://u:@h | a user without a password",
                 "redis://u:secret@h?x=secret | '?'",
                 "redis://u:my secret@h | malformed",
+                "redis://:secret | invalid host or port",
+                "redis+sentinel://secret/secret@h | percent-encode",
             })
-    void malformedUri_isNamedWithoutItsPassword(String uri, String named) {
+    void malformedUri_isExplainedWithoutItsPassword(String uri, String named) {
         assertThatThrownBy(() -> RedisAddress.parse(uri))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining(named)

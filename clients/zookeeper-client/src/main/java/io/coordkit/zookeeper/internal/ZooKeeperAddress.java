@@ -5,7 +5,7 @@ import io.coordkit.config.Settings;
 import io.coordkit.config.internal.Credentials;
 import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.config.internal.PercentEncoding;
-import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.logging.Addresses;
 import java.net.URI;
 import java.net.URISyntaxException;
 import java.util.Objects;
@@ -37,17 +37,14 @@ public final class ZooKeeperAddress {
         userInfo = authority.substring(0, Math.max(0, at));
         servers = authority.substring(at + 1);
         chroot = path.replaceAll("^/|/$", "");
-        boolean mayShowPassword = path.contains("@"); // a password with a slash that is not encoded
         if (scheme == null
                 || !SCHEMES.contains(scheme)
                 || servers.isEmpty()
                 || !SERVERS.matcher(servers).replaceAll("").isEmpty()) {
-            throw new ConfigurationException(
-                    FORM + (mayShowPassword ? "" : ", was scheme '" + scheme + "' and servers '" + servers + "'"));
+            throw new ConfigurationException(FORM);
         }
         if (path.contains("//")) {
-            throw new ConfigurationException("ZooKeeper URI has an empty element in its path"
-                    + (mayShowPassword ? "" : " '" + LogText.excerpt(path) + "'"));
+            throw new ConfigurationException("ZooKeeper URI has an empty element in its path");
         }
     }
 
@@ -63,6 +60,7 @@ public final class ZooKeeperAddress {
 
     /** Returns the address in the URI of a lock store. */
     public static ZooKeeperAddress of(URI uri) {
+        Addresses.check("ZooKeeper URI", uri.toString());
         return new ZooKeeperAddress(
                 uri.getScheme(),
                 Objects.requireNonNullElse(uri.getRawAuthority(), ""),
@@ -72,8 +70,10 @@ public final class ZooKeeperAddress {
     /**
      * Parses the URI of a worker store. Its chroot is not percent-decoded, because the records of earlier versions are
      * stored under that literal path. As in those versions, the list of servers may contain blanks and end in a comma.
+     * A chroot with an {@code @} needs an empty account, as in {@code zk://@host/a@b}.
      */
     public static ZooKeeperAddress parseLiterally(String uri) {
+        Addresses.check("ZooKeeper URI", uri);
         Matcher parts = PARTS.matcher(uri);
         if (!parts.matches()) {
             throw new ConfigurationException(FORM);

@@ -234,6 +234,6 @@ class RedisWorkersTest {
                 .hasMessageContaining("127.0.0.1:" + unusedPort);
         assertThatThrownBy(() -> RedisIds.workers("http://localhost"))
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContainingAll("redis://", "'http'");
+                .hasMessageContainingAll("redis://", "another scheme");
     }
 }

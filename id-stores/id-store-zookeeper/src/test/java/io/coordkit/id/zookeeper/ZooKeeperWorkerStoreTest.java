@@ -34,7 +34,7 @@ class ZooKeeperWorkerStoreTest {
                 .hasMessageContaining(unusedAddress);
         assertThatThrownBy(() -> open("zk://user:s3cret/x@" + unusedAddress).close())
                 .isInstanceOf(ConfigurationException.class)
-                .hasMessageContaining("must look like")
+                .hasMessageContaining("percent-encode")
                 .hasMessageNotContaining("s3cret");
     }
 

@@ -1,6 +1,6 @@
 package io.coordkit.ctl.settings;
 
-import io.coordkit.internal.logging.SecretMasking;
+import io.coordkit.internal.logging.Addresses;
 
 /**
  * One effective setting, without secrets.
@@ -12,8 +12,7 @@ public record SettingRow(String key, String value, String origin) {
     static SettingRow masked(String key, String value, String origin) {
         boolean isShown = !RelaxedKeys.lastWord(key).matches(".*(password|secret)")
                 && (key.startsWith("spring.") || RelaxedKeys.isKnown(key));
-        // An account may contain blanks and quotes, and its address may lack the scheme.
-        String hidden = SecretMasking.hide(value).replaceFirst("(?s)^([\\w:+]*//)?(?!\\*{3}@)[^/]*:.*@", "$1***@");
-        return new SettingRow(key, isShown ? hidden : "***", origin);
+        boolean isAccount = RelaxedKeys.lastWord(key).matches(".*user(name)?"); // such as app@azure
+        return new SettingRow(key, !isShown ? "***" : isAccount ? value : Addresses.masked(value), origin);
     }
 }

@@ -316,14 +316,14 @@ class TccCoordinatorTest {
         refused(Map.of("coordkit.tcc.user", "sa"), "coordkit.tcc.log must be set");
         refused(Map.of("coordkit.tcc.jdbc-url", url, "coordkit.tcc.retry-max", "PT0S"), "PT0S");
         refused(Map.of("coordkit.tcc.jdbc-url", url, "coordkit.tcc.participants.p", "carrier://pigeon"), "carrier");
-        refused(Map.of("coordkit.tcc.jdbc-url", url, "coordkit.tcc.participants.p", "no uri"), "no uri");
+        refused(Map.of("coordkit.tcc.jdbc-url", url, "coordkit.tcc.participants.p", "no uri"), "is malformed");
         refused(Map.of("coordkit.tcc.jdbc-url", "jdbc:nobody:x"), "jdbc:nobody:x");
         refused(Map.of("coordkit.tcc.jdbc-url", "jdbc:nobody://u:hush@x?password=hush"), "jdbc:nobody://x'");
         refused(
                 Map.of("coordkit.tcc.jdbc-url", url, "coordkit.tcc.participants.p", "grpc://u:hush@no uri"),
-                "'grpc://no uri'");
+                "participant 'p' is malformed");
         refused(Map.of("coordkit.tcc.log", "http://host/log"), "http://host/log");
-        refused(Map.of("coordkit.tcc.log", "file:no uri"), "no uri");
+        refused(Map.of("coordkit.tcc.log", "file:no uri"), "malformed URI");
         refused(Map.of("coordkit.tcc.jdbc-url", url + ";WRITE_DELAY=0", "coordkit.tcc.typo", "1"), "typo");
     }
 

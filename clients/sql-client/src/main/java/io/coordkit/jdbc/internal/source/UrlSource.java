@@ -1,5 +1,7 @@
 package io.coordkit.jdbc.internal.source;
 
+import io.coordkit.internal.logging.Addresses;
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.internal.sql.WrappedUrls;
 import io.coordkit.sql.JdbcUrl;
 import java.io.PrintWriter;
@@ -41,9 +43,11 @@ public final class UrlSource implements OwnSource {
      *
      * @param connect the limit for opening a connection
      * @param answer the limit for an answer of the server
+     * @throws io.coordkit.ConfigurationException if the URL is malformed
      */
     public UrlSource(String url, DriverLogin login, Duration connect, Duration answer) {
         this(url, login, connect, answer, connection -> {});
+        Addresses.checkJdbc(url);
     }
 
     private UrlSource(String url, DriverLogin login, Duration connect, Duration answer, Consumer<Connection> onOpen) {
@@ -110,8 +114,18 @@ public final class UrlSource implements OwnSource {
             if (System.nanoTime() - began >= limit.toNanos()) {
                 limitLoginsTo(limit.plus(connect));
             }
-            throw e;
+            throw withoutSecrets(e);
         }
+    }
+
+    /** The pool logs this exception. If no driver accepts the URL, the message quotes all of it. */
+    private SQLException withoutSecrets(SQLException failure) {
+        String message = String.valueOf(failure.getMessage());
+        return (SQLException) SecretMasking.hide(
+                message.contains(url)
+                        ? new SQLException(
+                                message.replace(url, JdbcUrl.place(url)), failure.getSQLState(), failure.getErrorCode())
+                        : failure);
     }
 
     private void limitLoginsTo(Duration limit) {

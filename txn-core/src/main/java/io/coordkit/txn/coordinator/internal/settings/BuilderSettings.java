@@ -11,7 +11,6 @@ import io.coordkit.internal.assembly.PartSettings;
 import io.coordkit.internal.assembly.Peer;
 import io.coordkit.jdbc.internal.source.DatabaseSetting;
 import io.coordkit.observe.CoordObserver;
-import io.coordkit.sql.JdbcUrl;
 import io.coordkit.txn.coordinator.CoordinatorBuilder;
 import io.coordkit.txn.coordinator.internal.CoordinatorThreads;
 import io.coordkit.txn.core.FileTxnLog;
@@ -126,8 +125,8 @@ public final class BuilderSettings {
         try {
             return new URI(text);
         } catch (URISyntaxException e) {
-            throw new ConfigurationException(whose + " has a malformed URI '" + JdbcUrl.place(text) + "': "
-                    + e.getReason() + " at index " + e.getIndex());
+            throw new ConfigurationException(
+                    whose + " has a malformed URI: " + e.getReason() + " at index " + e.getIndex());
         }
     }
 }
