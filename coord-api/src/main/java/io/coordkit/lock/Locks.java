@@ -6,13 +6,9 @@ import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.lock.internal.engine.LockOpener;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.observe.CoordObserver;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Static factories for distributed lock clients ({@link LockClient}). */
 public final class Locks {
-    private static final Logger log = LoggerFactory.getLogger(Locks.class);
-
     private Locks() {}
 
     /**
@@ -31,27 +27,20 @@ public final class Locks {
      *
      * @param uri the address of the store, or {@code app:} and the name of a client object in the settings
      * @param settings {@code ttl}, {@code hand-overs}, {@code leased-requests}, {@code fair}, {@code require}, {@code lazy}, and the settings of
-     *     the backend. If {@code lazy} is true and the store does not answer, the client is opened nevertheless. A
-     *     setting that the backend does not have is ignored, with a warning
-     * @throws ConfigurationException if the URI or a setting is malformed, no module supports the scheme, or the
-     *     settings demand a guarantee that the backend does not give
+     *     the backend. If {@code lazy} is true and the store does not answer, the client is opened nevertheless.
+     * @throws ConfigurationException if the URI or a setting is malformed, the backend does not have one of the
+     *     settings, no module supports the scheme, or the settings demand a guarantee that the backend does not give
      * @throws io.coordkit.BackendUnreachableException if the store does not answer
      */
     public static LockClient open(String uri, Settings settings, CoordObserver observer) {
         LockClient locks = LockOpener.open(uri, settings, PartContext.alone().orNamed("locks"), observer);
-        warnOfUnread(settings);
-        return locks;
-    }
-
-    /** This is no error, because the application may keep its own keys in the same settings. */
-    private static void warnOfUnread(Settings settings) {
         try {
             settings.refuseUnread();
         } catch (ConfigurationException unknown) {
-            log.warn(
-                    "{}. The lock client ignores it, because its store has no such setting. Correct or remove it",
-                    unknown.getMessage());
+            locks.close();
+            throw unknown;
         }
+        return locks;
     }
 
     /**

@@ -6,6 +6,8 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
 import io.coordkit.lock.Locks;
+import io.coordkit.observe.CoordObserver;
+import java.util.Map;
 import java.util.Properties;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -49,6 +51,14 @@ class OpeningSettingsTest {
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("did you mean 'memory'?")
                 .hasMessageNotContaining("pw");
+    }
+
+    @Test
+    void misspeltKey_isRejectedByLocksOpenToo() {
+        Settings settings = new Settings("", Map.of("requires", "FENCED"));
+        assertThatThrownBy(() -> Locks.open("memory:misspelt", settings, CoordObserver.NONE))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessage("Unknown setting requires (did you mean require?)");
     }
 
     private static void assertRefused(Properties properties, String... named) {

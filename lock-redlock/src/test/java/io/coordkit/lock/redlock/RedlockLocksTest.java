@@ -1,6 +1,5 @@
 package io.coordkit.lock.redlock;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.time.Duration.ofMillis;
 import static java.time.Duration.ofSeconds;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -20,8 +19,6 @@ import io.coordkit.lock.Locks;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.RedisServer;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -91,21 +88,12 @@ class RedlockLocksTest {
         Properties properties = new Properties();
         properties.setProperty("coordkit.locks.uri", nodes.uri());
         settings.forEach((key, value) -> properties.setProperty("coordkit.locks." + key, value));
-        PrintStream before = System.err;
-        ByteArrayOutputStream log = new ByteArrayOutputStream();
-        System.setErr(new PrintStream(log, true, UTF_8));
-        try {
-            assertThatThrownBy(() -> Coordkit.open(CoordkitConfig.fromProperties(properties)))
-                    .isInstanceOf(ConfigurationException.class)
-                    .hasMessage("Unknown setting coordkit.locks.replica-acks");
-            Locks.open(nodes.uri(), new Settings("", settings), CoordObserver.NONE)
-                    .close();
-        } finally {
-            System.setErr(before);
-        }
-        assertThat(log.toString(UTF_8))
-                .containsOnlyOnce("Unknown setting")
-                .contains("Unknown setting replica-acks. The lock client ignores it");
+        assertThatThrownBy(() -> Coordkit.open(CoordkitConfig.fromProperties(properties)))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessage("Unknown setting coordkit.locks.replica-acks");
+        assertThatThrownBy(() -> Locks.open(nodes.uri(), new Settings("", settings), CoordObserver.NONE))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessage("Unknown setting replica-acks");
     }
 
     @Test

@@ -148,9 +148,9 @@ class EtcdAccountTest {
     @Test
     void prefix_alsoAppliesToTheApplicationsClient() throws Exception {
         try (Client own = connect(Map.of("user", "shop", "password", "first"))) {
-            Settings settings = new Settings("", Map.of("key-prefix", "shop", "worker-key-prefix", "shop"))
-                    .withClients(Map.of("etcd", own));
-            try (Application application = Application.open("app:etcd", settings, settings)) {
+            Settings plain = new Settings("", Map.of("key-prefix", "shop")).withClients(Map.of("etcd", own));
+            Settings worker = new Settings("", Map.of("worker-key-prefix", "shop")).withClients(Map.of("etcd", own));
+            try (Application application = Application.open("app:etcd", plain, worker)) {
                 application.work();
             }
         }
