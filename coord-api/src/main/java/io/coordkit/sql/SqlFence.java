@@ -1,6 +1,7 @@
 package io.coordkit.sql;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.framework.JoiningSource;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.sql.ApplicationColumns;
 import io.coordkit.internal.sql.Dialect;
@@ -8,6 +9,7 @@ import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.internal.FenceMark;
+import io.coordkit.lock.internal.engine.FenceRejection;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -17,11 +19,12 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.Optional;
+import java.util.UUID;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * A fencing token check for SQL, which protects a table's rows from writes by clients that have lost their lock. Each
@@ -30,33 +33,31 @@ import org.slf4j.LoggerFactory;
  * {@code fence_era INT NOT NULL} and {@code fence_token BIGINT NOT NULL}, both initially 0.
  *
  * <p>Call {@link #enter} in the transaction that writes the row, before the first read that a write depends on. The
- * method stores the token and locks the row until the transaction ends. With auto-commit on, the row is unlocked at
- * once, so no later statement is protected. The fence then logs a warning, once.
+ * method stores the token and locks the row until the transaction ends. Auto-commit must be off.
  *
  * <p>The era is a number that you configure. Raise it when the lock store is replaced, restored or rebuilt, because the
  * tokens of two stores cannot be compared. The row then accepts tokens of the new era, and rejects those of older eras.
+ * Before the fence rejects a hold that seems valid, it asks the lock store. So a forgotten era causes an exception.
  *
  * <p>The column types are checked at the first use, so keep one instance for each table. Thread-safe. Source:
  * Kleppmann, "How to do distributed locking", 2016.
  */
 public final class SqlFence {
-    private static final Logger log = LoggerFactory.getLogger(SqlFence.class);
     private static final String NAME = "[A-Za-z_][A-Za-z0-9_]{0,63}";
     private static final Pattern COLUMN = Pattern.compile(NAME);
     private static final Pattern TABLE = Pattern.compile("(" + NAME + "\\.)?" + NAME);
-    private static final Pattern UUID = Pattern.compile("(\\p{XDigit}-?){32}");
-    private static final Pattern UUID_BYTES = Pattern.compile("(?i)(var)?binary\\(16\\b.*");
 
     private final String table;
     private final List<String> keyColumns;
     private final String raise;
     private final String find;
     private final int era;
-    private final AtomicBoolean warned = new AtomicBoolean();
-    private final AtomicBoolean warnedOfUuid = new AtomicBoolean();
 
     /** The definitions of the table's columns, by their names in lower case. */
     private volatile Map<String, String> columns = Map.of();
+
+    /** The form in which a UUID was last found. Trying it first avoids gap locks on the places of the other forms. */
+    private volatile KeyForm form = KeyForm.BYTES;
 
     private volatile boolean checked;
     private volatile boolean hasSeveralWriters;
@@ -82,24 +83,31 @@ public final class SqlFence {
         }
         String row = this.keyColumns.stream()
                 .map(column -> identifier("keyColumn", column, COLUMN) + " = ?")
-                .collect(Collectors.joining(" AND ", " AND ", ""));
+                .collect(Collectors.joining(" AND "));
         this.raise = "UPDATE " + table + " SET fence_era = ?, fence_token = ?"
-                + " WHERE (fence_era < ? OR (fence_era = ? AND fence_token <= ?))" + row;
-        this.find = "SELECT fence_era, fence_token FROM " + table
-                + " WHERE (fence_era IS NULL OR fence_token IS NULL OR (fence_era = ? AND fence_token = ?))" + row
-                + " FOR UPDATE";
+                + " WHERE (fence_era < ? OR (fence_era = ? AND fence_token <= ?)) AND " + row;
+        this.find = "SELECT fence_era, fence_token FROM " + table + " WHERE " + row + " FOR UPDATE";
     }
 
     /**
      * Stores the hold's fencing token in the row, unless the row has seen a newer token.
      *
-     * @param key the row's value in the key column
-     * @return false if the row has seen a newer token or does not exist. The caller must then write nothing
-     * @throws ConfigurationException if a column is too narrow for tokens, or the row's fence is NULL
+     * @param key the row's value in the key column, as text. A UUID is also found in a binary column
+     * @return false if a newer holder has entered the row, or the row does not exist. The caller must then write nothing
+     * @throws IllegalStateException if auto-commit is on
+     * @throws ConfigurationException if the row has a newer token although the lock store confirms the hold, the key
+     *     matches several rows, a column is too narrow for tokens, or the row's fence is NULL
+     * @throws io.coordkit.lock.LockUnreachableException if the row has a newer token, and the lock store does not say
+     *     whether the hold is lost
      * @throws SQLException from the database
      */
     public boolean enter(Connection connection, String key, Hold hold) throws SQLException {
         return enter(connection, Collections.singletonList(key), hold);
+    }
+
+    /** As {@link #enter(Connection, String, Hold)}, for a column with a UUID, its 16 bytes, or its usual text. */
+    public boolean enter(Connection connection, UUID key, Hold hold) throws SQLException {
+        return enter(connection, key.toString(), hold);
     }
 
     /**
@@ -113,73 +121,137 @@ public final class SqlFence {
             throw new IllegalArgumentException(
                     "key must have one value for each of " + keyColumns + ", had " + key.size());
         }
+        // A connection that has joined a step or a two-phase body only simulates auto-commit.
+        if (connection.getAutoCommit() && !connection.isWrapperFor(JoiningSource.Handle.class)) {
+            throw new IllegalStateException("The fence of table " + table + " was entered with auto-commit on, so it"
+                    + " would protect no later statement. Call setAutoCommit(false) before enter, and commit after"
+                    + " your writes");
+        }
         Statements sql = Statements.on(connection);
         if (!checked) {
             requireColumns(sql);
             hasSeveralWriters = sql.dialect().traits(sql).hasSeveralWriters();
             checked = true;
         }
-        if (connection.getAutoCommit() && !warned.getAndSet(true)) {
-            log.warn(
-                    "The fence of table {} was entered with auto-commit on, so it protects no later statement. Call"
-                            + " setAutoCommit(false) before enter, and commit after your writes",
-                    table);
-        }
         try {
-            boolean isRaised = raise(sql, key, hold.token());
-            if (!isRaised) {
-                warnOfBinaryUuid(key);
+            for (KeyForm tried : formsOf(key)) {
+                Entry entry = raise(sql, values(key, tried), hold);
+                if (entry != Entry.NO_ROW) {
+                    form = isAmbiguous(key) ? tried : form;
+                    return entry == Entry.ADMITTED;
+                }
             }
-            return isRaised;
+            return false;
         } catch (SQLException e) {
             throw sql.dialect().asStandardConflict("The fence of table " + table, e);
         }
     }
 
-    private boolean raise(Statements sql, List<String> key, long token) throws SQLException {
-        // Other nodes of a cluster see only the locks of changed rows, and the row may have this token already.
-        long first = hasSeveralWriters && !sql.connection().getAutoCommit() ? token + 1 : token;
-        int updated = store(sql, key, first, token);
-        if (first != token && updated > 0) {
-            updated = store(sql, key, token, first);
-        }
-        // With useAffectedRows=true, MySQL's driver does not count a row whose fence already had this token.
-        return updated == 1 || (updated == 0 && isRaisedTo(sql, key, token));
+    private enum Entry {
+        ADMITTED,
+        STALE,
+        NO_ROW
     }
 
-    /** Stores a token in the row, unless the row has one above the limit. */
-    private int store(Statements sql, List<String> key, long token, long limit) throws SQLException {
+    private List<KeyForm> formsOf(List<String> key) {
+        return isAmbiguous(key)
+                ? Stream.concat(Stream.of(form), Stream.of(KeyForm.values()))
+                        .distinct()
+                        .toList()
+                : List.of(KeyForm.TEXT);
+    }
+
+    private boolean isAmbiguous(List<String> key) {
+        return IntStream.range(0, key.size()).anyMatch(i -> KeyForm.isAmbiguous(keyType(i), key.get(i)));
+    }
+
+    private List<Object> values(List<String> key, KeyForm tried) {
+        return IntStream.range(0, key.size())
+                .mapToObj(i -> tried.of(keyType(i), key.get(i)))
+                .toList();
+    }
+
+    private String keyType(int index) {
+        return columns.getOrDefault(keyColumns.get(index).toLowerCase(Locale.ROOT), "");
+    }
+
+    private Entry raise(Statements sql, List<Object> key, Hold hold) throws SQLException {
+        long token = hold.token();
+        if (store(sql, key, token) == 1) {
+            return Entry.ADMITTED;
+        }
+        Optional<Stored> found = lockRow(sql, key);
+        if (found.isEmpty()) {
+            return Entry.NO_ROW;
+        }
+        Stored row = found.get();
+        if (row.era() > era || (row.era() == era && row.token() > token)) {
+            new FenceRejection("The fence of table " + table, era, hold, row.era(), row.token()).requireStale();
+            return Entry.STALE;
+        }
+        // With useAffectedRows=true, MySQL's driver does not count a row whose fence already had this token. A row
+        // with an older token was inserted after the update.
+        if (!row.equals(new Stored(era, token)) && store(sql, key, token) != 1) {
+            throw new ConfigurationException("The fence cannot store its token in table " + table
+                    + ", because its UPDATE changes no row. Check the table's triggers and rules");
+        }
+        return Entry.ADMITTED;
+    }
+
+    /** Stores the token, unless the row has a newer one. Returns the driver's count of rows. */
+    private int store(Statements sql, List<Object> key, long token) throws SQLException {
+        // Other nodes of a cluster see only the locks of changed rows, and the row may have this token already.
+        long first = hasSeveralWriters ? token + 1 : token;
+        int updated = update(sql, key, first, token);
+        return first != token && updated > 0 ? update(sql, key, token, first) : updated;
+    }
+
+    private int update(Statements sql, List<Object> key, long token, long limit) throws SQLException {
         try (PreparedStatement update = sql.connection().prepareStatement(raise)) {
             bind(update, List.of(era, token, era, era, limit), key, sql.dialect());
             return update.executeUpdate();
         }
     }
 
-    private boolean isRaisedTo(Statements sql, List<String> key, long token) throws SQLException {
+    private record Stored(long era, long token) {}
+
+    /** A plain read would start the caller's snapshot, or read from an old one. */
+    private Optional<Stored> lockRow(Statements sql, List<Object> key) throws SQLException {
         try (PreparedStatement query = sql.connection().prepareStatement(find)) {
-            bind(query, List.of(era, token), key, sql.dialect());
+            bind(query, List.of(), key, sql.dialect());
             try (ResultSet rows = query.executeQuery()) {
-                boolean found = rows.next();
-                if (found && (rows.getObject(1) == null || rows.getObject(2) == null)) {
+                if (!rows.next()) {
+                    return Optional.empty();
+                }
+                if (rows.getObject(1) == null || rows.getObject(2) == null) {
                     throw new ConfigurationException(
                             "A row of table " + table + " has NULL in fence_era or fence_token,"
                                     + " so its fence cannot compare tokens. Give both columns the default 0, and fill the"
                                     + " existing rows. Run: " + fill("fence_era") + "; " + fill("fence_token") + "; "
                                     + alter(sql, "fence_era", "INT") + "; " + alter(sql, "fence_token", "BIGINT"));
                 }
-                return found;
+                Stored row = new Stored(rows.getLong(1), rows.getLong(2));
+                if (rows.next()) {
+                    throw new ConfigurationException("Several rows of table " + table + " have the same key in "
+                            + keyColumns + ", but a fence guards one row. Give the fence all columns of a unique key");
+                }
+                return Optional.of(row);
             }
         }
     }
 
-    private static void bind(PreparedStatement statement, List<Number> numbers, List<String> key, Dialect dialect)
+    private static void bind(PreparedStatement statement, List<Number> numbers, List<Object> key, Dialect dialect)
             throws SQLException {
         int index = 1;
         for (Number number : numbers) {
             statement.setObject(index++, number);
         }
-        for (String value : key) {
-            statement.setObject(index++, value, dialect.openType());
+        for (Object value : key) {
+            if (value instanceof byte[] bytes) {
+                statement.setBytes(index++, bytes);
+            } else {
+                statement.setObject(index++, value, dialect.openType());
+            }
         }
     }
 
@@ -193,28 +265,6 @@ public final class SqlFence {
         columns = ApplicationColumns.of(sql, table, used);
         requireColumn(sql, "fence_era", "INT", Integer.MAX_VALUE);
         requireColumn(sql, "fence_token", "BIGINT", Long.MAX_VALUE);
-    }
-
-    /** The caller would take the result for a lost lock. It is only a warning, because the table may have other keys. */
-    private void warnOfBinaryUuid(List<String> key) {
-        for (int i = 0; i < key.size(); i++) {
-            String column = keyColumns.get(i);
-            String type = columns.getOrDefault(column.toLowerCase(Locale.ROOT), "");
-            if (UUID_BYTES.matcher(type).matches()
-                    && UUID.matcher(String.valueOf(key.get(i))).matches()
-                    && !warnedOfUuid.getAndSet(true)) {
-                log.warn(
-                        "Column {} of table {} stores 16 bytes, but the fence compares it with the text of a UUID, so"
-                                + " enter finds no row and returns false. Give the fence a key column with that text. On"
-                                + " MySQL, run: ALTER TABLE {} ADD {}_text CHAR(36) AS (BIN_TO_UUID({})) STORED UNIQUE."
-                                + " If you store UUIDs with the swap flag, pass it there too",
-                        column,
-                        table,
-                        table,
-                        column,
-                        column);
-            }
-        }
     }
 
     private void requireColumn(Statements sql, String column, String type, long needed) {

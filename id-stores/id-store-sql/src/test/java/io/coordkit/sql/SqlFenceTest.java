@@ -1,29 +1,36 @@
 package io.coordkit.sql;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.jdbc.internal.runner.JoinedConnections;
+import io.coordkit.lock.FencedLock;
 import io.coordkit.lock.Hold;
+import io.coordkit.lock.LockClient;
+import io.coordkit.lock.LockUnreachableException;
+import io.coordkit.lock.Locks;
+import io.coordkit.lock.memory.MemoryLocks;
 import io.coordkit.testkit.server.MariaDbServer;
 import io.coordkit.testkit.server.Servers;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.time.Duration;
 import java.util.List;
+import java.util.UUID;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Runs on MariaDB with both ways in which MySQL's driver counts updated rows, and on PostgreSQL. */
 class SqlFenceTest {
     private static final MariaDbServer SERVER = Servers.shared().mariaDb();
     private static final long TOKEN = 1_800_000_000_000_000_000L;
+    private static final String FENCE_COLUMNS = "fence_era INT DEFAULT 0, fence_token BIGINT DEFAULT 0";
 
     private static Hold hold(long token) {
         return (Hold) Proxy.newProxyInstance(
@@ -42,6 +49,7 @@ class SqlFenceTest {
                     + " fence_token " + tokenType + " NOT NULL DEFAULT 0)");
             statement.execute("INSERT INTO stock (sku) VALUES ('4711')");
         }
+        connection.setAutoCommit(false);
         return connection;
     }
 
@@ -76,6 +84,7 @@ class SqlFenceTest {
             statement.execute("CREATE TABLE stock (sku " + keyType + " PRIMARY KEY, fence_era INT NOT NULL DEFAULT 0,"
                     + " fence_token INT NOT NULL DEFAULT 0)");
             statement.execute("INSERT INTO stock (sku) VALUES ('" + key + "')");
+            connection.setAutoCommit(false);
             SqlFence fence = new SqlFence("stock", "sku", 0);
 
             assertThatThrownBy(() -> fence.enter(connection, key, hold(TOKEN)))
@@ -104,6 +113,7 @@ class SqlFenceTest {
                         + " CREATE TABLE depot.stock (store INT, sku VARCHAR(20), " + fenceColumns
                         + ", PRIMARY KEY (store, sku));"
                         + " INSERT INTO depot.stock (store, sku) VALUES (1, '4711'), (2, '4711')");
+        connection.setAutoCommit(false);
         return connection;
     }
 
@@ -163,22 +173,76 @@ class SqlFenceTest {
     }
 
     @Test
-    void autoCommit_causesOneWarning() throws SQLException {
-        PrintStream before = System.err;
-        ByteArrayOutputStream log = new ByteArrayOutputStream();
+    void autoCommit_isRejected_andStoresNoToken() throws SQLException {
         try (Connection connection = connect(false, "BIGINT")) {
-            System.setErr(new PrintStream(log, true, UTF_8));
             SqlFence fence = new SqlFence("stock", "sku", 0);
-            connection.setAutoCommit(false);
-            assertThat(fence.enter(connection, "4711", hold(TOKEN))).isTrue();
-            assertThat(log.toString(UTF_8)).doesNotContain("was entered with auto-commit");
             connection.setAutoCommit(true);
-            assertThat(fence.enter(connection, "4711", hold(TOKEN))).isTrue();
-            assertThat(fence.enter(connection, "4711", hold(TOKEN))).isTrue();
-        } finally {
-            System.setErr(before);
+            assertThatThrownBy(() -> fence.enter(connection, "4711", hold(TOKEN)))
+                    .isInstanceOf(IllegalStateException.class)
+                    .hasMessageContainingAll("stock", "setAutoCommit(false)");
+
+            connection.setAutoCommit(false);
+            assertThat(fence.enter(connection, "4711", hold(TOKEN - 1))).isTrue();
         }
-        assertThat(log.toString(UTF_8)).containsOnlyOnce("table stock was entered with auto-commit on");
+    }
+
+    @Test
+    void joinedConnection_onlySimulatesAutoCommit_andIsAdmitted() throws SQLException {
+        try (Connection connection = connect(false, "BIGINT");
+                Connection joined = new JoinedConnections(connection, "order-1", failure -> {}).handle(true)) {
+            assertThat(new SqlFence("stock", "sku", 0).enter(joined, "4711", hold(TOKEN)))
+                    .isTrue();
+        }
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"postgresql", "mariadb", "h2"})
+    void keyOfSeveralRows_isRejected(String database) throws SQLException {
+        try (Connection connection = withDepot(database, FENCE_COLUMNS)) {
+            assertThatThrownBy(() -> new SqlFence("depot.stock", "sku", 0).enter(connection, "4711", hold(TOKEN)))
+                    .isInstanceOf(ConfigurationException.class)
+                    .hasMessageContaining("unique key");
+        }
+    }
+
+    @Test
+    void newerToken_isAnErrorOfTheEra_onlyIfTheStoreConfirmsTheHold() throws Exception {
+        try (Connection connection = connect(false, "BIGINT");
+                LockClient locks = Locks.open("memory:" + UUID.randomUUID());
+                Hold hold = locks.mutex("sku").acquire(Duration.ofMinutes(1));
+                Hold writer = locks.readWrite("sku").write().acquire(Duration.ofMinutes(1))) {
+            SqlFence fence = new SqlFence("stock", "sku", 1);
+            assertThat(fence.enter(connection, "4711", hold(Long.MAX_VALUE))).isTrue(); // from another lock store
+            FencedLock reentrant = locks.mutex("other").asReentrantLock();
+            reentrant.lock();
+            for (Hold current : List.of(hold, writer, reentrant.hold())) {
+                assertThatThrownBy(() -> fence.enter(connection, "4711", current))
+                        .isInstanceOf(ConfigurationException.class)
+                        .hasMessageContainingAll("table stock", "of era 1", "raise the era to 2");
+            }
+            reentrant.unlock();
+
+            locks.admin().forceReleaseImmediately("sku", "a test");
+            assertThat(fence.enter(connection, "4711", hold)).isFalse();
+            assertThat(new SqlFence("stock", "sku", 2).enter(connection, "4711", writer))
+                    .isTrue();
+            assertThatThrownBy(() -> fence.enter(connection, "4711", writer)).hasMessageContaining("higher era");
+        }
+    }
+
+    @Test
+    void newerToken_whileTheLockStoreIsDown_isNoAnswer() throws Exception {
+        MemoryLocks store = MemoryLocks.create();
+        try (Connection connection = connect(false, "BIGINT");
+                LockClient locks = store.connect();
+                Hold hold = locks.mutex("sku").withLease(Duration.ofHours(1)).acquire(Duration.ofMinutes(1))) {
+            SqlFence fence = new SqlFence("stock", "sku", 1);
+            assertThat(fence.enter(connection, "4711", hold(Long.MAX_VALUE))).isTrue();
+            store.stop();
+            assertThatThrownBy(() -> fence.enter(connection, "4711", hold))
+                    .isInstanceOf(LockUnreachableException.class);
+            store.start();
+        }
     }
 
     @ParameterizedTest
@@ -207,25 +271,40 @@ class SqlFenceTest {
         }
     }
 
-    @Test
-    void uuidAgainstSixteenBytes_namesTheCause_butOtherKeysWork() throws SQLException {
-        PrintStream before = System.err;
-        ByteArrayOutputStream log = new ByteArrayOutputStream();
-        try (Connection connection = connect(false, "BIGINT")) {
-            System.setErr(new PrintStream(log, true, UTF_8));
-            run(connection, "ALTER TABLE stock MODIFY sku BINARY(16); UPDATE stock SET sku = 'sixteen-letters!'");
-            SqlFence fence = new SqlFence("stock", "sku", 0);
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '"',
+            value = {
+                "mariadb | BINARY(16) | X'3f2b8c1e7a4d1e5f9b6a0c1d2e3f4a5b'",
+                "mariadb | BINARY(16) | X'1e5f7a4d3f2b8c1e9b6a0c1d2e3f4a5b'",
+                "mariadb | VARBINARY(36) | '3f2b8c1e-7a4d-1e5f-9b6a-0c1d2e3f4a5b'",
+                "mariadb | CHAR(36) | '3f2b8c1e-7a4d-1e5f-9b6a-0c1d2e3f4a5b'",
+                "postgresql | BYTEA | decode('3f2b8c1e7a4d1e5f9b6a0c1d2e3f4a5b', 'hex')",
+                "h2 | BINARY(16) | X'3f2b8c1e7a4d1e5f9b6a0c1d2e3f4a5b'",
+                "h2 | UUID | '3f2b8c1e-7a4d-1e5f-9b6a-0c1d2e3f4a5b'"
+            })
+    void uuid_isFoundInEachStoredForm(String database, String type, String stored) throws SQLException {
+        UUID id = UUID.fromString("3f2b8c1e-7a4d-1e5f-9b6a-0c1d2e3f4a5b");
+        try (Connection connection = withDepot(database, "id " + type + ", " + FENCE_COLUMNS)) {
+            run(connection, "UPDATE depot.stock SET id = " + stored + " WHERE store = 1");
+            SqlFence fence = new SqlFence("depot.stock", "id", 0);
 
-            assertThat(fence.enter(connection, "absent", hold(TOKEN))).isFalse();
-            assertThat(fence.enter(connection, "sixteen-letters!", hold(TOKEN))).isTrue();
-            assertThat(log.toString(UTF_8)).doesNotContain("16 bytes");
-            for (int call = 0; call < 2; call++) {
-                assertThat(fence.enter(connection, "00000000-0000-0000-0000-000000004711", hold(TOKEN)))
-                        .isFalse();
-            }
-        } finally {
-            System.setErr(before);
+            assertThat(fence.enter(connection, id, hold(TOKEN))).isTrue();
+            assertThat(fence.enter(connection, id, hold(TOKEN - 1))).isFalse();
+            assertThat(fence.enter(connection, new UUID(1, 2), hold(TOKEN))).isFalse();
+            assertThat(new SqlFence("depot.stock", List.of("store", "id"), 0)
+                            .enter(connection, List.of("1", id.toString()), hold(TOKEN)))
+                    .isTrue();
         }
-        assertThat(log.toString(UTF_8)).containsOnlyOnce("Column sku of table stock stores 16 bytes");
+    }
+
+    @Test
+    void otherTextInSixteenBytes_isFound() throws SQLException {
+        try (Connection connection = connect(false, "BIGINT")) {
+            run(connection, "ALTER TABLE stock MODIFY sku BINARY(16); UPDATE stock SET sku = 'sixteen-letters!'");
+            assertThat(new SqlFence("stock", "sku", 0).enter(connection, "sixteen-letters!", hold(TOKEN)))
+                    .isTrue();
+        }
     }
 }

@@ -1,6 +1,7 @@
 package io.coordkit.lock.etcd;
 
 import io.coordkit.etcd.internal.EtcdCalls;
+import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.internal.FenceMark;
 import io.etcd.jetcd.ByteSequence;
@@ -28,6 +29,10 @@ import java.util.concurrent.CompletableFuture;
  * rebuilt. Tokens may then start lower, and the higher era makes fences accept them. If locks and data are in the same
  * etcd, a restore from a backup also resets the fences. Raise the era even then, because holders from before the
  * restore can have greater tokens than new holders.
+ *
+ * <p>Before the fence rejects a hold that seems valid, it asks the lock store. If the store confirms the hold, the era
+ * is wrong, and the future fails with a {@link io.coordkit.ConfigurationException}. If the store does not answer, it
+ * fails with a {@link io.coordkit.lock.LockUnreachableException}. Nothing is written in either case.
  *
  * <p>The methods do not block. Immutable and thread-safe. Martin Kleppmann's article "How to do distributed locking"
  * (2016) describes fencing.
@@ -86,6 +91,17 @@ public final class EtcdFence {
                         .Then(Op.get(fence, GetOption.DEFAULT))
                         .Else(all.toArray(Op[]::new))
                         .commit())
-                .thenApply(response -> !response.isSucceeded());
+                .thenCompose(response -> {
+                    if (!response.isSucceeded()) {
+                        return CompletableFuture.completedFuture(true);
+                    }
+                    ByteSequence newer =
+                            response.getGetResponses().get(0).getKvs().get(0).getValue();
+                    String name = "The fence of key '"
+                            + LogText.escape(LogText.excerpt(key.toString(StandardCharsets.UTF_8))) + "'";
+                    return FenceMark.rejection(name, era, hold, newer.toString(StandardCharsets.US_ASCII))
+                            .requireStaleAsync()
+                            .thenApply(stale -> false);
+                });
     }
 }

@@ -2,7 +2,9 @@ package io.coordkit.lock.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.ConfigurationException;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.testkit.server.EtcdServer;
@@ -70,6 +72,21 @@ class EtcdFenceTest {
         assertThatIllegalArgumentException()
                 .isThrownBy(() -> EtcdFence.using(etcd, 0).enter(ByteSequence.EMPTY, newer))
                 .withMessageContaining("key");
+    }
+
+    @Test
+    void currentHolderWithAnOldEra_getsAnException_butAStaleOneGetsFalse() throws InterruptedException {
+        assertThat(put(EtcdFence.using(etcd, 2), "1", newer)).isTrue();
+        try (LockClient locks = EtcdLocks.using(etcd);
+                Hold current = locks.mutex(name).acquire(MAX_WAIT)) {
+            assertThatThrownBy(() -> put(EtcdFence.using(etcd, 1), "2", current))
+                    .hasCauseInstanceOf(ConfigurationException.class)
+                    .hasMessageContainingAll(name, "the era 2");
+
+            locks.admin().forceReleaseImmediately(name, "a test");
+            assertThat(put(EtcdFence.using(etcd, 1), "3", current)).isFalse();
+        }
+        assertThat(values()).containsExactly("1");
     }
 
     private boolean put(EtcdFence fence, String value, Hold hold) {

@@ -5,9 +5,11 @@ import io.coordkit.internal.concurrent.Uninterruptibly;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockLostException;
+import io.coordkit.lock.LockStatus;
 import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.lock.internal.AwaitedRelease;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -98,6 +100,10 @@ final class LockHold implements Hold, AwaitedRelease {
     /** As {@link #extend(Duration)}, without a thread that waits for the store. */
     CompletableFuture<Void> extendAsync(Duration atMost) {
         return moveEnd(null, atMost);
+    }
+
+    CompletableFuture<List<LockStatus>> holdersInStore() {
+        return LockInspection.holders(lock.client().backend, lock.id());
     }
 
     Executor callbacks() {

@@ -4,13 +4,16 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.concurrent.Uninterruptibly;
 import io.coordkit.internal.logging.LogText;
+import io.coordkit.lock.LockStatus;
 import io.coordkit.lock.LockUnreachableException;
 import io.coordkit.lock.spi.AdminBackend;
 import io.coordkit.lock.spi.LockBackend;
 import io.coordkit.lock.spi.ReadWriteBackend.Access;
 import java.time.Duration;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
 
@@ -34,20 +37,33 @@ final class LockInspection {
         }
     }
 
+    /** Completes with no holder if the backend cannot inspect the lock. */
+    static CompletableFuture<List<LockStatus>> holders(LockBackend backend, LockId id) {
+        return LockDriver.callStore(() -> findAdmin(backend, id)
+                        .map(admin -> admin.holders(id.name()))
+                        .orElseGet(() -> CompletableFuture.completedFuture(List.of())))
+                .toCompletableFuture()
+                .copy();
+    }
+
     private static AdminBackend adminOf(LockBackend backend, LockId id) {
+        return findAdmin(backend, id)
+                .orElseThrow(() -> new ConfigurationException("Lock backend '" + backend.name()
+                        + "' cannot inspect the lock '" + id.label() + "', so it does not support isLocked"));
+    }
+
+    private static Optional<AdminBackend> findAdmin(LockBackend backend, LockId id) {
         Optional<AdminBackend> mutexes;
         try {
             mutexes = backend.admin();
         } catch (BackendUnreachableException e) { // a client that connects at its first use
             throw failed(id, e);
         }
-        Optional<AdminBackend> admin = switch (id.kind()) {
+        return switch (id.kind()) {
             case MUTEX -> mutexes;
             case READ -> mutexes.flatMap(all -> all.side(Access.READ));
             case WRITE -> mutexes.flatMap(all -> all.side(Access.WRITE));
         };
-        return admin.orElseThrow(() -> new ConfigurationException("Lock backend '" + backend.name()
-                + "' cannot inspect the lock '" + id.label() + "', so it does not support isLocked"));
     }
 
     private static LockUnreachableException failed(LockId id, Throwable cause) {
