@@ -23,14 +23,14 @@ class Prices {
         jdbc.update("UPDATE products SET price = ? WHERE sku = ?", price + cents, sku);
     }
 
-    @Locked(value = "sku:#{#skus}", each = true)
+    @Locked("sku:#{#skus}")
     @Transactional
     public void raiseAll(List<String> skus, long cents) {
         skus.forEach(sku -> raise(sku, cents));
     }
 
     @Scheduled(cron = "0 0 3 * * *")
-    @Locked(value = "price-history", atLeast = "10s", atMost = "1h")
+    @Locked("price-history")
     public void recordHistory() {
         jdbc.update("INSERT INTO price_history SELECT CURRENT_DATE, sku, price FROM products");
     }

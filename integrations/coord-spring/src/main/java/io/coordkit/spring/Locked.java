@@ -14,12 +14,12 @@ import java.lang.annotation.Target;
  * {@literal @}Transactional
  * public void sell(String sku) { ... }
  *
- * {@literal @}Locked(value = "sku:#{#skus}", each = true)
+ * {@literal @}Locked("sku:#{#skus}")
  * {@literal @}Transactional
  * public void checkout(List&lt;String&gt; skus) { ... }
  *
  * {@literal @}Scheduled(cron = "0 0 3 * * *")
- * {@literal @}Locked(value = "nightly-report", atLeast = "10s", atMost = "1h")
+ * {@literal @}Locked("nightly-report")
  * public void report() { ... }
  * </pre>
  *
@@ -95,16 +95,35 @@ import java.lang.annotation.Target;
  *       transaction has acquired the lock.
  * </ul>
  *
- * <h2>With {@code each}</h2>
+ * <h2>With {@code @Scheduled}</h2>
+ *
+ * <p>These rules apply to calls by Spring's scheduler, but not to direct calls of the method:
  *
  * <ul>
- *   <li>Exactly one expression in the lock name must return a collection or an array. Otherwise the call fails. It also
- *       fails if an element is {@code null}, is itself a collection, or does not override {@code toString}.
+ *   <li>The method runs once for each cron time, among all instances. For that, it takes a second lock, named
+ *       {@code cron:LOCK:BEAN.METHOD:TIME}. That lock stays taken until a minute after the next cron time, and for at
+ *       most a day. If it is taken, the call ends as if its own lock were busy. A run that fails is not repeated.
+ *   <li>A call that is late beyond the next cron time counts for that one.
+ *   <li>With {@code mode = READ}, the method runs on every instance.
+ *   <li>If the store rejects the lease of the second lock, as Redlock does above its {@code max-ttl}, the watchdog
+ *       renews that lock. It then ends with the application.
+ *   <li>While the store is unreachable, the call retries for up to a minute, and keeps its thread. It does not retry
+ *       during the shutdown, or if the method's previous call has given up less than a minute ago.
+ * </ul>
+ *
+ * <h2>With a collection in the name</h2>
+ *
+ * <ul>
+ *   <li>The method gets all locks or none. They are acquired in the order of their names, as by a
+ *       {@link io.coordkit.lock.MultiLock}. Each has its own fencing token, so the method takes a
+ *       {@link io.coordkit.lock.MultiHold} parameter in place of a {@code Hold}.
+ *   <li>The call fails if two expressions return a collection. It also fails if an element is {@code null}, is itself a
+ *       collection or a map, or does not override {@code toString}.
  *   <li>Duplicate elements are locked once. With an empty collection, the method runs without a lock, and
  *       {@code isHeld()} of its {@code MultiHold} returns {@code false}.
  *   <li>{@code maxWait} is the timeout for acquiring all locks together. The {@code atMost} lease counts from when the
  *       method has all locks. If the store does not acknowledge that within 750 ms, the method runs with the rest of
- *       the earlier leases, and Coordkit logs a warning. {@code atLeast} is rejected at startup.
+ *       the earlier leases, and Coordkit logs a warning. {@code atLeast} is rejected.
  *   <li>If one of the locks is lost, all count as lost.
  *   <li>Nested {@code @Locked} calls re-enter the locks that they share. As with a multi-lock, an inner call that
  *       acquires further locks can deadlock with another caller. The deadlock lasts until {@code maxWait} expires.
@@ -135,30 +154,24 @@ public @interface Locked {
      * <p>A call fails if an expression returns an object that does not override {@code toString}. The name would then
      * contain the object's hash code, so two objects for the same order could get different locks.
      *
-     * <p>A collection or a map becomes part of one name, such as {@code sku:[book, pen]}, and Coordkit logs one warning. To lock
-     * its elements, set {@link #each}. If the collection is a composite key, write <code>#{#key.toString()}</code>.
+     * <p>If an expression returns a collection, as in <code>sku:#{#skus}</code> or
+     * <code>sku:#{#order.lines.![sku]}</code>, the method takes one lock for each element, and for a map one for each
+     * key. The element takes the place of the expression, and so names the same lock as in a method that locks only
+     * this element. For one lock on a composite key, write <code>#{#key.toString()}</code>.
      */
     String value();
 
     /**
-     * Whether to take one lock for each element of a collection. Exactly one expression in the name must then return a
-     * collection or an array, as in <code>sku:#{#skus}</code> or <code>sku:#{#order.lines.![sku]}</code>. Each element
-     * takes the place of that expression, and so names the same lock as in a method that locks only this element.
-     *
-     * <p>The method gets all locks or none. They are acquired in the order of their names, as by a
-     * {@link io.coordkit.lock.MultiLock}, and {@link #maxWait} is the wait for all of them. The loss of one lock counts
-     * as the loss of all. With an empty collection, the method runs without a lock.
-     *
-     * <p>Each lock has its own fencing token, so such a method takes a {@link io.coordkit.lock.MultiHold} parameter in
-     * place of a {@code Hold}. It cannot have {@link #atLeast}, and {@link #atMost} counts from when the method has
-     * all locks.
+     * Whether an array in the name gives one lock for each element, as a collection does. Without this, an array is
+     * rejected. With it, a call fails if no expression returns an array, a collection or a map.
      */
     boolean each() default false;
 
     /**
      * Whether to take a mutex, or one side of a {@linkplain io.coordkit.lock.ReadWriteMutex read-write lock}. These are
      * different locks even if their names are equal, so use {@link Mode#WRITE} for the methods that must exclude
-     * readers. Not every store has read-write locks, and they cannot have {@link #atLeast}.
+     * readers. The application fails at startup if its methods use both kinds under one name. Not every store has
+     * read-write locks, and they cannot have {@link #atLeast}.
      *
      * <p>A writer may call a reader, which re-enters the write lock. If a reader calls a writer, that call throws an
      * {@link IllegalMonitorStateException}. So does a writer that follows a reader in one transaction of their caller,
@@ -177,8 +190,8 @@ public @interface Locked {
 
     /**
      * The shortest time for which the lock stays taken, such as {@code 10s}, even if the method and the application end
-     * earlier. Use this for scheduled jobs, with a time that is longer than the difference between the clocks of your
-     * machines. Otherwise a short job can run twice. Also set {@link #atMost}.
+     * earlier. Use this for a {@code fixedRate} or {@code fixedDelay} job, which each instance starts at its own times.
+     * A {@code cron} job does not need it. Also set {@link #atMost}.
      */
     String atLeast() default "0s";
 

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import reactor.core.publisher.Mono;
 
-/** {@link Locked#each} takes one lock for each element of a collection. */
+/** {@link Locked} takes one lock for each element of a collection. */
 class LockedEachTest {
     private static final List<String> BASKET = List.of("pen", "book", "ink", "pen");
 
@@ -41,15 +41,15 @@ class LockedEachTest {
     }
 
     static class Stock {
-        @Locked(value = "sku:#{#skus}", each = true, maxWait = "1m", atMost = "1h")
+        @Locked(value = "sku:#{#skus}", maxWait = "1m", atMost = "1h")
         public <T> T checkout(Object skus, @Nullable MultiHold holds, Function<MultiHold, T> work) {
             return work.apply(Objects.requireNonNull(holds));
         }
 
-        @Locked(value = "sku:#{#skus}", each = true, maxWait = "50ms")
+        @Locked(value = "sku:#{#skus}", maxWait = "50ms")
         public void soon(List<String> skus) {}
 
-        @Locked(value = "sku:#{#skus}", each = true, maxWait = "0s", ifBusy = IfBusy.SKIP)
+        @Locked(value = "sku:#{#skus}", maxWait = "0s", ifBusy = IfBusy.SKIP)
         public boolean ifFree(List<String> skus) {
             return true;
         }
@@ -64,12 +64,12 @@ class LockedEachTest {
             return work.apply(Objects.requireNonNull(hold));
         }
 
-        @Locked(value = "sku:#{#skus}", each = true, maxWait = "1m")
+        @Locked(value = "sku:#{#skus}", maxWait = "1m")
         public CompletableFuture<String> later(List<String> skus, Supplier<CompletableFuture<String>> work) {
             return work.get();
         }
 
-        @Locked(value = "sku:#{#skus}", each = true, maxWait = "0s")
+        @Locked(value = "sku:#{#skus}", maxWait = "0s")
         public Mono<String> reactive(List<String> skus, Mono<String> work) {
             return work;
         }
@@ -78,6 +78,14 @@ class LockedEachTest {
         public String asOne(Object key, @Nullable Hold hold) {
             return Objects.requireNonNull(hold).name();
         }
+
+        @Locked("sku:#{#key}")
+        public Set<String> namesOf(Object key, @Nullable MultiHold holds) {
+            return Objects.requireNonNull(holds).names();
+        }
+
+        @Locked(value = "sku:#{#key}", atLeast = "1s", atMost = "1m")
+        public void keep(Object key) {}
 
         @Locked("sku:#{#key.toString()}")
         public String composite(List<String> key, @Nullable Hold hold) {
@@ -201,21 +209,17 @@ class LockedEachTest {
     }
 
     @Test
-    void mapWithoutEach_staysOneName_andWarns() {
-        try (Warnings warnings = new Warnings(Locked.class.getName())) {
-            assertThat(stock.asOne(Map.of("pen", 2), null)).isEqualTo("sku:{pen=2}");
-            assertThat(warnings.texts()).singleElement().asString().contains("is a map", "each = true", ".keySet()");
-        }
+    void collectionsAndMaps_needNoAttribute() {
+        assertThat(stock.namesOf(BASKET, null)).containsExactly("sku:book", "sku:ink", "sku:pen");
+        assertThat(stock.namesOf(Map.of("pen", 2, "ink", 1), null)).containsExactly("sku:ink", "sku:pen");
+        assertThat(stock.namesOf("pen", null)).containsExactly("sku:pen");
     }
 
     @Test
-    void collectionWithoutEach_staysOneName_andWarnsOnce() {
-        List<String> key = List.of("book", "pen");
-        try (Warnings warnings = new Warnings(Locked.class.getName())) {
-            assertThat(stock.composite(key, null)).isEqualTo("sku:[book, pen]");
-            assertThat(stock.asOne(key, null)).isEqualTo("sku:[book, pen]");
-            stock.asOne(BASKET, null);
-            assertThat(warnings.texts()).singleElement().asString().contains("asOne", "#{#key} is", "each = true");
-        }
+    void whatNeedsOneLock_isRejectedForACollection_unlessItIsACompositeKey() {
+        assertThatThrownBy(() -> stock.asOne(BASKET, null)).hasMessageContainingAll("MultiHold", ".toString()");
+        assertThatThrownBy(() -> stock.keep(BASKET)).hasMessageContaining("Remove atLeast");
+        assertThat(locked()).isEmpty();
+        assertThat(stock.composite(List.of("book", "pen"), null)).isEqualTo("sku:[book, pen]");
     }
 }

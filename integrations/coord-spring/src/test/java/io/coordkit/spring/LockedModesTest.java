@@ -4,6 +4,7 @@ import static io.coordkit.spring.LockedApplication.MAX_WAIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.ConfigurationException;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockLostException;
@@ -136,11 +137,28 @@ class LockedModesTest {
         public void change(String id) {}
     }
 
+    static class Concatenated {
+        @Locked("#{'pri' + 'ces'}")
+        public void change() {}
+    }
+
+    static class WithoutText {
+        @Locked(value = "#{#shop}:#{#sku}", mode = Mode.READ)
+        public void show(String shop, String sku) {}
+
+        @Locked("#{#kind}:#{#id}")
+        public void change(String kind, String id) {}
+    }
+
     @Test
-    void writerWithoutAMode_isWarnedOf() {
-        try (Warnings warnings = new Warnings(Locked.class.getName())) {
-            new LockedApplication(List.of(), Forgotten.class, Catalog.class).close();
-            assertThat(warnings.texts()).singleElement().asString().contains("show", "change", "mode = WRITE");
-        }
+    void writerWithoutAMode_stopsTheStart() {
+        assertThatThrownBy(() -> new LockedApplication(List.of(), Forgotten.class))
+                .rootCause()
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContainingAll("show", "change", "mode = WRITE");
+        assertThatThrownBy(() -> new LockedApplication(List.of(), Catalog.class, Concatenated.class))
+                .rootCause()
+                .hasMessageContaining("mode = WRITE");
+        new LockedApplication(List.of(), WithoutText.class).close();
     }
 }

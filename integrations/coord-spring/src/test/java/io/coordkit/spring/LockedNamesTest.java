@@ -115,8 +115,8 @@ class LockedNamesTest {
 
     @Test
     void objectWithoutText_isRefused_alsoInsideAnotherValue() {
-        for (Object key :
-                List.of(new Object(), new Key(), new int[1], List.of(new Key()), Optional.of(new String[0]))) {
+        for (Object key : List.of(
+                new Object(), new Key(), new int[1], Optional.of(List.of(new Key())), Optional.of(new String[0]))) {
             assertThatThrownBy(() -> names.plain(key, null)).hasMessageContaining("toString");
         }
         assertThatThrownBy(() -> names.joined(new Key())).hasMessageContaining("toString");
@@ -148,6 +148,11 @@ class LockedNamesTest {
         public void sell() {}
     }
 
+    static class Joined {
+        @Locked("#{'sku:' + #skus}")
+        public void sell(List<String> skus) {}
+    }
+
     @IfFree(lock = "a")
     static class OnClass {}
 
@@ -157,6 +162,7 @@ class LockedNamesTest {
                         Misspelt.class, "no parameter #skuu",
                         Unresolved.class, "Set this property",
                         Twice.class, "only one lock",
+                        Joined.class, "as in sku:#{#skus}",
                         OnClass.class, "locks nothing")
                 .forEach((type, reason) -> assertThatThrownBy(() -> new LockedApplication(List.of(), type))
                         .rootCause()

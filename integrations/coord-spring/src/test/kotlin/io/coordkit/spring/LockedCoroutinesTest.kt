@@ -27,6 +27,8 @@ import org.assertj.core.api.Assertions.assertThat
 import org.junit.jupiter.api.AfterAll
 import org.junit.jupiter.api.Test
 import org.junit.jupiter.api.TestInstance
+import org.springframework.scheduling.annotation.EnableScheduling
+import org.springframework.scheduling.annotation.Scheduled
 
 /** Functions that suspend hold their lock until their coroutine has ended. Each test runs on one thread. */
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
@@ -55,6 +57,21 @@ class LockedCoroutinesTest {
     private fun test(body: suspend CoroutineScope.() -> Unit) {
         Executors.newSingleThreadExecutor().asCoroutineDispatcher().use { thread ->
             mono(thread) { withTimeout(60_000, body) }.block()
+        }
+    }
+
+    @EnableScheduling
+    open class Jobs {
+        @Scheduled(cron = "* * * * * *")
+        @Locked("bills")
+        open suspend fun bill() = yield()
+    }
+
+    @Test
+    fun scheduledFunction_claimsItsCronTime() {
+        LockedApplication(listOf(), Jobs::class.java).use { scheduled ->
+            val admin = scheduled.bean(LockClient::class.java).admin()
+            Patiently.await("a claim", LockedApplication.MAX_WAIT) { admin.list("cron:bills:", 1).isNotEmpty() }
         }
     }
 

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The holds of a call with {@link Locked#each}, as one hold that is lost with the first of them. The method itself only
+ * The holds of a {@link Locked} call for a collection, as one hold that is lost with the first of them. The method itself only
  * sees the {@link MultiHold}. Thread-safe.
  */
 final class HoldGroup implements Hold, AwaitedRelease {

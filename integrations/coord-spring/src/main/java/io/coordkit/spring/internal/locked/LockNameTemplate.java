@@ -11,13 +11,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanFactory;
 import org.springframework.context.expression.BeanFactoryResolver;
 import org.springframework.context.expression.MethodBasedEvaluationContext;
@@ -29,6 +26,8 @@ import org.springframework.expression.ExpressionException;
 import org.springframework.expression.ParserContext;
 import org.springframework.expression.common.CompositeStringExpression;
 import org.springframework.expression.spel.SpelNode;
+import org.springframework.expression.spel.ast.OpPlus;
+import org.springframework.expression.spel.ast.StringLiteral;
 import org.springframework.expression.spel.ast.VariableReference;
 import org.springframework.expression.spel.standard.SpelExpression;
 import org.springframework.expression.spel.standard.SpelExpressionParser;
@@ -37,7 +36,6 @@ import org.springframework.util.ObjectUtils;
 
 /** The name of the lock of a {@link Locked} method: text with SpEL expressions. Thread-safe. */
 final class LockNameTemplate {
-    private static final Logger log = LoggerFactory.getLogger(Locked.class);
     private static final ParameterNameDiscoverer NAMES = new DefaultParameterNameDiscoverer();
     /** What {@link Object#toString} returns. The first group is the class, and the second one marks an array. */
     private static final Pattern HASH =
@@ -46,13 +44,15 @@ final class LockNameTemplate {
     private final Method method;
     private final String location;
     private final List<Expression> parts;
-    private final AtomicBoolean warned = new AtomicBoolean();
+    private final boolean each;
 
     /**
+     * @param each see {@link Locked#each}
      * @param location the annotation and its method, for messages
      * @throws ConfigurationException if an expression is malformed, or names a parameter that the method lacks
      */
-    LockNameTemplate(Method method, String template, String location) {
+    LockNameTemplate(Method method, String template, boolean each, String location) {
+        this.each = each;
         this.method = method;
         this.location = location;
         try {
@@ -80,73 +80,126 @@ final class LockNameTemplate {
                             : "Its parameters are " + List.of(names)));
         }
         for (int i = 0; i < node.getChildCount(); i++) {
+            if (node instanceof OpPlus && isCollection(node.getChild(i))) {
+                String collection = node.getChild(i).toStringAST();
+                throw new ConfigurationException(location + ": + joins the elements of " + collection + " to one name,"
+                        + " so none of them would be locked. Give the collection its own braces, as in sku:#{"
+                        + collection + "}. For one lock on a composite key, write " + collection + ".toString()");
+            }
             requireParameters(node.getChild(i));
         }
     }
 
     private boolean isKnown(String variable) {
-        for (int i = 0; i < method.getParameterCount(); i++) {
-            if (variable.equals("a" + i) || variable.equals("p" + i)) {
-                return true;
-            }
-        }
-        String[] names = NAMES.getParameterNames(method);
         return variable.equals("this")
                 || variable.equals("root")
-                || (names != null && Arrays.asList(names).contains(variable));
+                || typeOf(variable).isPresent();
     }
 
-    /** Returns the text around the expressions, such as {@code sku:#{}}. Empty if there is none. */
-    Optional<String> pattern() {
-        return parts.stream().allMatch(SpelExpression.class::isInstance)
-                ? Optional.empty()
-                : Optional.of(parts.stream()
-                        .map(part -> part instanceof SpelExpression ? "#{}" : part.getExpressionString())
-                        .collect(Collectors.joining()));
-    }
-
-    /**
-     * Returns the name for a call with these arguments.
-     *
-     * @throws IllegalArgumentException if a part is null, or would differ from process to process
-     */
-    String of(Object target, @Nullable Object[] arguments, BeanFactory beans) {
-        MethodBasedEvaluationContext context = context(target, arguments, beans);
-        StringBuilder name = new StringBuilder();
-        for (Expression part : parts) {
-            name.append(text(part, valueOf(part, context), arguments));
+    private Optional<Class<?>> typeOf(String variable) {
+        String[] names = NAMES.getParameterNames(method);
+        Class<?>[] types = method.getParameterTypes();
+        for (int i = 0; i < types.length; i++) {
+            if (variable.equals("a" + i)
+                    || variable.equals("p" + i)
+                    || (names != null && i < names.length && variable.equals(names[i]))) {
+                return Optional.of(types[i]);
+            }
         }
-        return name.toString();
+        return Optional.empty();
+    }
+
+    /** Returns whether the node is a parameter that is declared as a collection or a map. */
+    private boolean isCollection(SpelNode node) {
+        return node instanceof VariableReference
+                && typeOf(node.toStringAST().substring(1))
+                        .filter(type -> Collection.class.isAssignableFrom(type) || Map.class.isAssignableFrom(type))
+                        .isPresent();
+    }
+
+    /** Returns whether it is known before any call that the name has a collection. */
+    boolean alwaysLocksEach() {
+        return each
+                || parts.stream().anyMatch(part -> part instanceof SpelExpression spel && isCollection(spel.getAST()));
     }
 
     /**
-     * Returns one name for each element of the call's collection, sorted and without duplicates.
-     *
-     * @throws IllegalArgumentException as {@link #of} does, and unless exactly one part is a collection or an array
+     * Returns the text around the values, such as {@code sku:#{}}. Empty if it has no letter or digit, because it then
+     * says nothing about the name.
      */
-    Set<String> ofEach(Object target, @Nullable Object[] arguments, BeanFactory beans) {
+    Optional<String> pattern() {
+        return Optional.of(parts.stream()
+                        .map(part -> part instanceof SpelExpression spel
+                                ? pattern(spel.getAST())
+                                : part.getExpressionString())
+                        .collect(Collectors.joining()))
+                .filter(text -> text.codePoints().anyMatch(Character::isLetterOrDigit));
+    }
+
+    private static String pattern(SpelNode node) {
+        if (node instanceof OpPlus && node.getChildCount() == 2) {
+            return pattern(node.getChild(0)) + pattern(node.getChild(1));
+        }
+        return node instanceof StringLiteral text
+                ? String.valueOf(text.getLiteralValue().getValue())
+                : "#{}";
+    }
+
+    /**
+     * The names of a call's locks, sorted and without duplicates.
+     *
+     * @param ofElements whether they come from a collection. Otherwise there is one name
+     */
+    record Names(Set<String> all, boolean ofElements) {}
+
+    /**
+     * Returns the names for a call with these arguments.
+     *
+     * @throws IllegalArgumentException if a part is null, would differ from process to process, or is a second
+     *     collection
+     */
+    Names of(Object target, @Nullable Object[] arguments, BeanFactory beans) {
         MethodBasedEvaluationContext context = context(target, arguments, beans);
         StringBuilder before = new StringBuilder();
         StringBuilder after = new StringBuilder();
         List<String> elements = null;
         for (Expression part : parts) {
             Object value = valueOf(part, context);
-            Object many = ObjectUtils.isArray(value) ? Arrays.asList(ObjectUtils.toObjectArray(value)) : value;
-            if (!(many instanceof Collection<?> collection)) {
+            Collection<?> collection = elementsOf(value);
+            if (collection == null) {
                 (elements == null ? before : after).append(text(part, value, arguments));
             } else if (elements == null) {
                 elements = collection.stream()
                         .map(element -> elementText(part, element, arguments))
                         .toList();
             } else {
-                throw refused(part, "is a second collection, but each = true takes only one");
+                throw refused(
+                        part,
+                        "is a second collection, but a name can have only one. If it is a composite key, append"
+                                + " .toString()");
             }
         }
-        if (elements == null) {
-            throw new IllegalArgumentException(location + ": each = true needs an expression that returns a collection"
-                    + " or an array, as in sku:#{#skus}");
+        if (elements != null) {
+            return new Names(
+                    elements.stream().map(text -> before + text + after).collect(Collectors.toCollection(TreeSet::new)),
+                    true);
         }
-        return elements.stream().map(text -> before + text + after).collect(Collectors.toCollection(TreeSet::new));
+        if (each) {
+            throw new IllegalArgumentException(location + ": each = true needs an expression that returns a collection,"
+                    + " a map or an array, as in sku:#{#skus}");
+        }
+        return new Names(Set.of(before.toString()), false);
+    }
+
+    /** An array needs {@link Locked#each}, because a {@code byte[]} is rather one key than many. */
+    private @Nullable Collection<?> elementsOf(@Nullable Object value) {
+        if (value instanceof Map<?, ?> map) {
+            return map.keySet();
+        }
+        if (each && ObjectUtils.isArray(value)) {
+            return Arrays.asList(ObjectUtils.toObjectArray(value));
+        }
+        return value instanceof Collection<?> collection ? collection : null;
     }
 
     private MethodBasedEvaluationContext context(Object target, @Nullable Object[] arguments, BeanFactory beans) {
@@ -159,7 +212,7 @@ final class LockNameTemplate {
         if (element == null) {
             throw refused(part, "contains null, which names no lock");
         }
-        if (element instanceof Collection) { // such as the projection #orders.![skus]
+        if (element instanceof Collection || element instanceof Map) { // such as the projection #orders.![skus]
             throw refused(part, "contains a collection, whose elements would not be locked. Flatten it");
         }
         return text(part, element, arguments);
@@ -177,16 +230,6 @@ final class LockNameTemplate {
                         "contains a " + type + " without a toString method, so one key would have several locks."
                                 + " Use one of its properties, as in #{#order.id}");
             });
-        }
-        if ((value instanceof Collection || value instanceof Map) && !warned.getAndSet(true)) {
-            log.warn(
-                    "{}: #{{}} is a {}, but names ONE lock, which does not exclude calls that lock some of the same"
-                            + " elements. Set each = true to lock each {}. If it is a composite key, append .toString()"
-                            + " to the expression, which keeps the name",
-                    location,
-                    part.getExpressionString(),
-                    value instanceof Map ? "map" : "collection",
-                    value instanceof Map ? "key, and append .keySet()" : "element");
         }
         return shown;
     }

@@ -39,17 +39,8 @@ final class LockRequests {
 
     /** Waits for the call's locks. Returns empty if the method is skipped. */
     Optional<Hold> acquire(LockedCall call) {
-        Map<String, Hold> reentered = reenter(call, holds::find);
         try {
-            if (call.method().locksEach()) {
-                return Optional.of(await(send(call, reentered)));
-            }
-            LockKey key = call.keys().get(0);
-            Hold outer = reentered.get(key.name());
-            return Optional.of(
-                    outer != null
-                            ? outer
-                            : acquire(call.method(), key, call.method().longestWait()));
+            return Optional.of(await(call));
         } catch (InterruptedException e) { // most locked methods do not declare it, and Spring would hide it
             Thread.currentThread().interrupt();
             throw new LockTimeoutException(call.name(), "interrupted while waiting", e);
@@ -59,6 +50,21 @@ final class LockRequests {
             }
             throw busy;
         }
+    }
+
+    private Hold await(LockedCall call) throws InterruptedException {
+        ScheduledJob.Run run = call.scheduled();
+        return run == null ? awaitOwn(call) : run.acquire(call.method(), locks.get(), () -> awaitOwn(call));
+    }
+
+    private Hold awaitOwn(LockedCall call) throws InterruptedException {
+        Map<String, Hold> reentered = reenter(call, holds::find);
+        if (call.locksEach()) {
+            return await(send(call, reentered));
+        }
+        LockKey key = call.keys().get(0);
+        Hold outer = reentered.get(key.name());
+        return outer != null ? outer : acquire(call.method(), key, call.method().longestWait());
     }
 
     private Hold acquire(LockedMethod method, LockKey key, Duration wait) throws InterruptedException {
@@ -109,7 +115,9 @@ final class LockRequests {
     Request acquireAsync(LockedCall call, Enclosing enclosing) {
         Map<String, Hold> reentered = reenter(call, enclosing);
         boolean nested = !reentered.isEmpty() && reentered.size() == call.keys().size();
-        CompletableFuture<Hold> hold = send(call, reentered);
+        CompletableFuture<Hold> hold = call.scheduled() != null && reentered.isEmpty()
+                ? onOwnThread(call.name(), () -> await(call))
+                : send(call, reentered);
         Thread caller = Thread.currentThread();
         return new Request(hold, task -> {
             if (!nested && Thread.currentThread().equals(caller) && !hold.isCancelled()) {
@@ -122,7 +130,7 @@ final class LockRequests {
 
     private CompletableFuture<Hold> send(LockedCall call, Map<String, Hold> reentered) {
         LockedMethod method = call.method();
-        if (method.locksEach()) {
+        if (call.locksEach()) {
             List<String> names = call.keys().stream().map(LockKey::name).toList();
             return new MultiRequest<Hold>(names, reentered, method.longestWait(), new Each(method), HoldGroup::new)
                     .send();
@@ -132,7 +140,7 @@ final class LockRequests {
         return outer != null ? CompletableFuture.completedFuture(outer) : send(method, key, method.longestWait());
     }
 
-    /** The steps of a call with {@link Locked#each}. No thread waits for them. */
+    /** The steps of a call that locks each element of a collection. No thread waits for them. */
     private final class Each implements MultiRequest.Steps {
         private final LockedMethod method;
 
@@ -170,21 +178,22 @@ final class LockRequests {
         if (!wait.isZero()) {
             return mutex.acquireAsync(wait);
         }
-        return mutex instanceof AsyncAttempt attempt ? attempt.acquireIfFree() : tryOnOwnThread(method, key);
+        return mutex instanceof AsyncAttempt attempt // an application's own implementation is not
+                ? attempt.acquireIfFree()
+                : onOwnThread(key.name(), () -> acquire(method, key, Duration.ZERO));
     }
 
-    /** For an application's own implementation of {@link Mutex}. */
-    private CompletableFuture<Hold> tryOnOwnThread(LockedMethod method, LockKey key) {
+    private CompletableFuture<Hold> onOwnThread(String name, ScheduledJob.Attempt attempt) {
         CompletableFuture<Hold> request = new CompletableFuture<>();
         threads.start("coordkit-lock-attempt", () -> {
             try {
-                Hold hold = acquire(method, key, Duration.ZERO);
+                Hold hold = attempt.acquire();
                 if (!request.complete(hold)) {
                     hold.close();
                 }
             } catch (InterruptedException e) {
                 Thread.currentThread().interrupt();
-                request.completeExceptionally(new LockTimeoutException(key.name(), "interrupted while waiting", e));
+                request.completeExceptionally(new LockTimeoutException(name, "interrupted while waiting", e));
             } catch (RuntimeException e) {
                 request.completeExceptionally(e);
             }

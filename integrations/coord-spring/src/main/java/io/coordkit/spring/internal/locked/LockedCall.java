@@ -8,7 +8,6 @@ import io.coordkit.lock.MultiHold;
 import io.coordkit.spring.Locked;
 import java.lang.reflect.UndeclaredThrowableException;
 import java.util.Arrays;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -29,16 +28,23 @@ final class LockedCall {
     private final LockedMethod method;
     private final ProxyMethodInvocation invocation;
     private final List<LockKey> keys;
+    private final boolean locksEach;
+    private final ScheduledJob.@Nullable Run scheduled;
     private volatile boolean committed;
 
     /** @param invocation is used only by this object */
     LockedCall(LockedMethod method, ProxyMethodInvocation invocation, BeanFactory beans) {
         this.method = method;
         this.invocation = invocation;
-        Collection<String> names = method.locksEach()
-                ? method.name().ofEach(target(), invocation.getArguments(), beans)
-                : List.of(method.name().of(target(), invocation.getArguments(), beans));
-        this.keys = names.stream().map(name -> new LockKey(name, method.mode())).toList();
+        LockNameTemplate.Names names = method.name().of(target(), invocation.getArguments(), beans);
+        this.locksEach = names.ofElements();
+        if (locksEach) {
+            method.requireFitForEach();
+        }
+        this.keys = names.all().stream()
+                .map(name -> new LockKey(name, method.mode()))
+                .toList();
+        this.scheduled = SchedulerCalls.runOf(invocation);
     }
 
     private Object target() {
@@ -49,7 +55,17 @@ final class LockedCall {
         return method;
     }
 
-    /** Returns the locks in the order in which they are acquired. Without {@link Locked#each}, there is one. */
+    /** Returns whether the name has a collection, so that the call has any number of locks. Otherwise it has one. */
+    boolean locksEach() {
+        return locksEach;
+    }
+
+    /** Returns null unless the scheduler has made this call. */
+    ScheduledJob.@Nullable Run scheduled() {
+        return scheduled;
+    }
+
+    /** Returns the locks in the order in which they are acquired. */
     List<LockKey> keys() {
         return keys;
     }
@@ -93,8 +109,8 @@ final class LockedCall {
         for (int i = 0; i < arguments.length; i++) {
             if (types[i] == Hold.class) {
                 arguments[i] = hold;
-            } else if (types[i] == MultiHold.class && hold instanceof HoldGroup group) {
-                arguments[i] = group.asMultiHold();
+            } else if (types[i] == MultiHold.class) {
+                arguments[i] = hold instanceof HoldGroup group ? group.asMultiHold() : MultiHold.of(List.of(hold));
             }
         }
         invocation.setArguments(arguments);

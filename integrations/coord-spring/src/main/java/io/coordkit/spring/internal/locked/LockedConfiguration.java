@@ -2,8 +2,10 @@ package io.coordkit.spring.internal.locked;
 
 import io.coordkit.lock.LockClient;
 import io.coordkit.spring.Locked;
+import java.time.InstantSource;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanDefinition;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.Role;
@@ -16,5 +18,11 @@ public class LockedConfiguration {
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
     static LockedPostProcessor coordkitLockedPostProcessor(ObjectProvider<LockClient> locks) {
         return new LockedPostProcessor(locks);
+    }
+
+    @Bean
+    @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
+    static SchedulerCalls coordkitSchedulerCalls(LockedPostProcessor locked, ConfigurableApplicationContext context) {
+        return new SchedulerCalls(locked, context, InstantSource.system(), System::nanoTime);
     }
 }

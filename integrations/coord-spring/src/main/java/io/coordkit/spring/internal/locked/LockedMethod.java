@@ -32,7 +32,6 @@ final class LockedMethod {
     private final Method method;
     private final String location;
     private final LockNameTemplate name;
-    private final boolean each;
     private final Mode mode;
     private final LockedResultKind kind;
     private final Duration wait;
@@ -45,8 +44,7 @@ final class LockedMethod {
         this.location = "@Locked(\"" + locked.value() + "\") on " + ClassUtils.getQualifiedMethodName(method);
         boolean scheduled =
                 MergedAnnotations.from(method, SearchStrategy.TYPE_HIERARCHY).isPresent(SCHEDULED);
-        this.name = new LockNameTemplate(method, template(locked.value(), properties), location);
-        this.each = locked.each();
+        this.name = new LockNameTemplate(method, template(locked.value(), properties), locked.each(), location);
         this.mode = locked.mode();
         this.kind = LockedResultKind.of(method, this::refused);
         this.wait = time("maxWait", locked.maxWait(), properties).orElse(scheduled ? Duration.ZERO : DEFAULT_WAIT);
@@ -55,6 +53,9 @@ final class LockedMethod {
         this.atMost = time("atMost", locked.atMost(), properties).orElse(null);
         requireLockable();
         requireLimits();
+        if (name.alwaysLocksEach()) {
+            requireFitForEach();
+        }
     }
 
     /**
@@ -80,9 +81,6 @@ final class LockedMethod {
         if (LockedAnnotations.count(method) > 1) {
             throw refused("the method has several annotations with @Locked, but can have only one lock. Remove one");
         }
-        if (each && List.of(method.getParameterTypes()).contains(Hold.class)) {
-            throw refused("with each = true, each lock has its own hold. Change the Hold parameter to a MultiHold");
-        }
         Class<?> result = method.getReturnType();
         if (skips && result.isPrimitive() && result != void.class && result != boolean.class) {
             throw refused(
@@ -90,11 +88,20 @@ final class LockedMethod {
         }
     }
 
-    private void requireLimits() {
-        if (!atLeast.isZero() && each) {
-            throw refused("atLeast does not work with each = true: a call that gets only some of its locks would keep"
-                    + " them without running. Remove atLeast");
+    /** Rejects what does not work with a collection in the name. Some expressions show only in a call that they are one. */
+    void requireFitForEach() {
+        String oneLock = ". For one lock on a composite key, append .toString() to the expression";
+        if (List.of(method.getParameterTypes()).contains(Hold.class)) {
+            throw refused("each element of the collection has its own lock and hold. Change the Hold parameter to a"
+                    + " MultiHold" + oneLock);
         }
+        if (hasMinimum()) {
+            throw refused("atLeast does not work with a lock for each element: a call that gets only some of its locks"
+                    + " would keep them without running. Remove atLeast" + oneLock);
+        }
+    }
+
+    private void requireLimits() {
         if (!atLeast.isZero() && mode != Mode.MUTEX) {
             throw refused("a read-write lock has no minimum time. Remove atLeast or mode");
         }
@@ -162,8 +169,8 @@ final class LockedMethod {
         return name;
     }
 
-    boolean locksEach() {
-        return each;
+    boolean hasMinimum() {
+        return !atLeast.isZero();
     }
 
     Mode mode() {

@@ -115,6 +115,11 @@ final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
         return result;
     }
 
+    /** Returns the methods that this proxy locks. */
+    List<LockedMethod> methodsBehind(Advised proxy) {
+        return hasLocks(proxy) ? methodsOf(AopProxyUtils.ultimateTargetClass(proxy)) : List.of();
+    }
+
     private boolean hasLocks(Advised proxy) {
         return proxy.indexOf(Objects.requireNonNull(advisor)) >= 0;
     }

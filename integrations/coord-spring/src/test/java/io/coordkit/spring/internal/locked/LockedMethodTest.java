@@ -44,7 +44,7 @@ class LockedMethodTest {
         @Locked(value = "a", atMost = "2d")
         public void veryLong() {}
 
-        @Locked(value = "#{#skus}", each = true)
+        @Locked("#{#skus}")
         public void oneHold(List<String> skus, Hold hold) {}
 
         @Locked(value = "#{#skus}", each = true, atLeast = "1s", atMost = "5s")
@@ -105,7 +105,7 @@ class LockedMethodTest {
         LockedMethod method = LockedMethod.of(Composed.class.getMethod(name), new StandardEnvironment());
 
         assertThat(method.mode()).isEqualTo(mode);
-        assertThat(method.locksEach()).isEqualTo(each);
+        assertThat(method.name().alwaysLocksEach()).isEqualTo(each);
     }
 
     @ParameterizedTest
@@ -119,7 +119,7 @@ class LockedMethodTest {
         "reversed, atLeast must not be longer",
         "veryLong, atMost has the limits of a TTL",
         "oneHold, MultiHold",
-        "eachAtLeast, atLeast does not work with each",
+        "eachAtLeast, atLeast does not work with a lock for each",
         "writerAtLeast, no minimum time",
         "async, released before the work is done",
         "count, ifBusy=FAIL"
