@@ -215,12 +215,15 @@ class SqlFenceTest {
             assertThat(fence.enter(connection, "4711", hold(Long.MAX_VALUE))).isTrue(); // from another lock store
             FencedLock reentrant = locks.mutex("other").asReentrantLock();
             reentrant.lock();
-            for (Hold current : List.of(hold, writer, reentrant.hold())) {
-                assertThatThrownBy(() -> fence.enter(connection, "4711", current))
-                        .isInstanceOf(ConfigurationException.class)
-                        .hasMessageContainingAll("table stock", "of era 1", "raise the era to 2");
+            try {
+                for (Hold current : List.of(hold, writer, reentrant.hold())) {
+                    assertThatThrownBy(() -> fence.enter(connection, "4711", current))
+                            .isInstanceOf(ConfigurationException.class)
+                            .hasMessageContainingAll("table stock", "of era 1", "raise the era to 2");
+                }
+            } finally {
+                reentrant.unlock();
             }
-            reentrant.unlock();
 
             locks.admin().forceReleaseImmediately("sku", "a test");
             assertThat(fence.enter(connection, "4711", hold)).isFalse();

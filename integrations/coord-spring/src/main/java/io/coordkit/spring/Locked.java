@@ -106,7 +106,7 @@ import java.lang.annotation.Target;
  *   <li>A call that is late beyond the next cron time counts for that one.
  *   <li>With {@code mode = READ}, the method runs on every instance.
  *   <li>If the store rejects the lease of the second lock, as Redlock does above its {@code max-ttl}, the watchdog
- *       renews that lock. It then ends with the application.
+ *       renews that lock. It then ends with the application. The first rejection is logged as a warning.
  *   <li>While the store is unreachable, the call retries for up to a minute, and keeps its thread. It does not retry
  *       during the shutdown, or if the method's previous call has given up less than a minute ago.
  * </ul>

@@ -257,11 +257,10 @@ class ScheduledJobTest {
 
     @Test
     void callThatIsLateBeyondTheNextTime_countsForThatOne() {
-        new Instance().fire("bill", THREE.plus(DAY));
         Instance late = new Instance();
         late.fire("bill", THREE.plus(DAY).plusSeconds(5));
 
-        assertThat(runs.names()).containsExactly("bill");
+        assertThat(late.acquired).containsExactly("jobs", "cron:jobs:jobs.bill:" + THREE.plus(DAY));
     }
 
     @Test
