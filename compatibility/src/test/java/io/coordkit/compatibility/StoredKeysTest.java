@@ -142,7 +142,7 @@ class StoredKeysTest {
                 Hold older = early.mutex(Shelf.LOCK).acquire(LONG_ENOUGH);
                 Hold hold = locks.mutex(Shelf.LOCK).acquire(LONG_ENOUGH)) {
             assertThat(older.token()).isLessThan(token);
-            older.close(); // its own store would confirm it
+            older.closeAndWait(LONG_ENOUGH); // its own store would confirm it
             assertThat(fence.enter(older))
                     .as("a token older than the stored one")
                     .isFalse();
