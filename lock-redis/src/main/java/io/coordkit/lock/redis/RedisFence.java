@@ -36,6 +36,10 @@ import org.slf4j.LoggerFactory;
  * <p>The era is a number in your configuration. Raise it when the lock store is replaced, restored from a backup or
  * rebuilt. Tokens may then start lower, and the higher era makes fences accept them.
  *
+ * <p>Before the fence rejects a hold that seems valid, it asks the lock store. If the store confirms the hold, the era
+ * is wrong, and the fence throws a {@link io.coordkit.ConfigurationException}. If the store does not answer, it throws
+ * a {@link io.coordkit.lock.LockUnreachableException}. Nothing is written in either case.
+ *
  * <p>Create one fence and reuse it, because each new fence checks the server again. Thread-safe. Fencing is described
  * in Martin Kleppmann's article "How to do distributed locking" (2016).
  */
@@ -108,7 +112,7 @@ public final class RedisFence {
      * @throws org.redisson.client.RedisException if the call fails. The token may have been stored nevertheless
      */
     public boolean enter(String key, Hold hold) {
-        return run(key, List.of(FenceMark.of(era, hold)));
+        return run(key, hold, List.of(FenceMark.of(era, hold)));
     }
 
     /**
@@ -121,20 +125,25 @@ public final class RedisFence {
      */
     public boolean set(String key, String value, Hold hold) {
         String number = String.format(Locale.ROOT, "%019d", WRITES.incrementAndGet());
-        return run(key, List.of(FenceMark.of(era, hold), value, number));
+        return run(key, hold, List.of(FenceMark.of(era, hold), value, number));
     }
 
-    private boolean run(String key, List<String> arguments) {
+    private boolean run(String key, Hold hold, List<String> arguments) {
         String fence = fenceInSlotOf(key);
         List<String> keys = List.of(key, fence, fence + ":" + PROCESS);
+        List<Object> answer;
         try {
             check();
-            List<Object> answer =
-                    FENCE.run(redis, keys, arguments).toCompletableFuture().join();
-            return ((Number) answer.get(0)).intValue() == 1;
+            answer = FENCE.run(redis, keys, arguments).toCompletableFuture().join();
         } catch (BackendUnreachableException | CompletionException e) {
             throw ofClientLibrary(e);
         }
+        if (((Number) answer.get(0)).intValue() == 1) {
+            return true;
+        }
+        String name = "The fence of key '" + LogText.escape(LogText.excerpt(key)) + "'";
+        FenceMark.rejection(name, era, hold, answer.get(1).toString()).requireStale();
+        return false;
     }
 
     /** Returns the exception of the client library, which the methods of this class have always thrown. */

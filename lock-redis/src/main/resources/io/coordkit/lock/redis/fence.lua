@@ -2,11 +2,11 @@
 -- KEYS  1 guarded key, 2 its fence, 3 the mark and number of the last write of the calling process
 -- ARGV  1 the holder's mark (era and token), 2 the value to write, 3 the number of this write; both absent to write
 --       nothing
--- Returns {1} if the holder was accepted, {0} if a newer holder has used the key
+-- Returns {1} if the holder was accepted, {0, its mark} if a newer holder has used the key
 
 local seen = redis.call('GET', KEYS[2])
 if seen and seen > ARGV[1] then
-  return {0}
+  return {0, seen}
 end
 redis.call('SET', KEYS[2], ARGV[1])
 if ARGV[2] then

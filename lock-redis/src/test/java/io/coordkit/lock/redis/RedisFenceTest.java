@@ -101,6 +101,19 @@ class RedisFenceTest {
     }
 
     @Test
+    void holdThatTheStoreConfirms_isToldToRaiseTheEra() throws InterruptedException {
+        server.command("SET", RedisFence.fenceOf(key), "0000000003:" + Long.MAX_VALUE);
+        try (LockClient locks = RedisLocks.connect(server.uri());
+                Hold current = locks.mutex(key).acquire(MAX_WAIT)) {
+            assertThatThrownBy(() -> RedisFence.using(redisson, 3).set(key, "1", current))
+                    .isInstanceOf(ConfigurationException.class)
+                    .hasMessageContainingAll(key, "raise the era to 4");
+            assertThat(server.command("EXISTS", key)).isEqualTo("0");
+            assertThat(RedisFence.using(redisson, 4).set(key, "1", current)).isTrue();
+        }
+    }
+
+    @Test
     void tokensThatDifferInLastBit_areDistinguished() {
         assertThat(newer.token()).as("beyond what a double counts exactly").isGreaterThan(1L << 53);
         RedisFence fence = RedisFence.using(redisson, 0);
