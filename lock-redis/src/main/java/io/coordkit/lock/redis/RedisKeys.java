@@ -35,7 +35,8 @@ import java.util.zip.CRC32;
  * is the candidate that received it, or empty for a reader. {@code !CANDIDATE} is the reason for a forced
  * release</td></tr>
  * <tr><td>{@code ck:{b}:h}</td><td>the highest grant in the bucket. This key never expires</td></tr>
- * <tr><td>{@code ck:{b}:{term}:h}</td><td>the marker of the bucket, which never expires. The value is {@code CHECKED TERM}.
+ * <tr><td>{@code ck:{b}:{term}:h}</td><td>the marker of the bucket, if Redis has several shards. Otherwise all buckets
+ * share the marker {@code ck:{term}:h}. A marker never expires. The value is {@code CHECKED TERM}.
  * {@code CHECKED} is the server time in ms at which the term was last confirmed. {@code TERM} is
  * {@code RUN:CAUSE:BEGAN}: the first 12 digits of the server's {@code run_id} if it tells them, then {@code new},
  * {@code restarted} or {@code promoted}, and the server time in ms. If the server had counted as new before,
@@ -59,6 +60,8 @@ final class RedisKeys {
     static final String ALL_ARRIVALS = "ck:{*}:a:*";
 
     static final String CHANNEL_PREFIX = "ck:w:";
+
+    static final String SHARED_MARKER = "ck:{term}:h";
 
     static final int BUCKETS = 256;
 
@@ -127,13 +130,8 @@ final class RedisKeys {
     }
 
     /** The keys of {@code share-request.lua}. */
-    List<String> sharedRequest() {
-        return Stream.concat(shared().stream(), Stream.of(highWater(), marker()))
-                .toList();
-    }
-
-    String marker() {
-        return marker(bucketNumber);
+    List<String> sharedRequest(String marker) {
+        return Stream.concat(shared().stream(), Stream.of(highWater(), marker)).toList();
     }
 
     String highWater() {

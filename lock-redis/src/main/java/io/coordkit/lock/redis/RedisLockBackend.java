@@ -96,7 +96,8 @@ final class RedisLockBackend implements LockBackend {
         ReplicaAcks acks = new ReplicaAcks(redis, policy.replicaAcks(), replicaTimeout);
         try {
             acks.checkServer();
-            RedisLockBackend backend = new RedisLockBackend(redis, onClose, acks, new RedisTerms(policy));
+            RedisTerms terms = new RedisTerms(policy, RedisServerCheck.hasOneShard(redis));
+            RedisLockBackend backend = new RedisLockBackend(redis, onClose, acks, terms);
             if (mayWrite && policy.watches()) {
                 backend.watch.start();
             }
@@ -152,7 +153,7 @@ final class RedisLockBackend implements LockBackend {
     }
 
     CompletionStage<Result> request(RedisKeys keys, List<String> arguments) {
-        List<String> all = List.of(keys.lock(), keys.highWater(), keys.queue(), keys.arrivals(), keys.marker());
+        List<String> all = List.of(keys.lock(), keys.highWater(), keys.queue(), keys.arrivals(), terms.markerOf(keys));
         return handOvers.after(keys.lock(), () -> ARRIVALS.explainRefusal(redis, acks.run(request, all, arguments)));
     }
 
@@ -202,7 +203,7 @@ final class RedisLockBackend implements LockBackend {
             arguments.add(mayGive && release.knewGrant() ? "1" : "0");
         }
         keys.add(bucket.highWater());
-        keys.add(bucket.marker());
+        keys.add(terms.markerOf(bucket));
         arguments.add(term.id());
         return ARRIVALS.explainRefusal(redis, run(abandon, keys, arguments)).thenApply(wakeups::checkRights);
     }

@@ -39,13 +39,13 @@ import org.redisson.api.RedissonClient;
  *
  * <p>Redis may lose locks in a restart or failover. So a new primary grants none during a grace period of 5 s, in which
  * the holders write theirs again, with the same token. The methods of this class wait for the end of that period. Each
- * client asks each primary twice a second whether it has changed, and Redis keeps 256 small keys for this purpose.
+ * client asks each primary twice a second whether it has changed.
  * {@code docs/reference/lock-stores.md} lists the cases in which a lock can still have two holders.
  *
- * <p>The client follows the redirections of a cluster. If an old primary rejects a write with {@code READONLY}, the
- * client opens new connections and retries the call. With sentinels, it asks for the primary twice per second, because
- * the old primary accepts writes for about ten more seconds and then loses them. Connections that have gone silent are
- * replaced after about three seconds.
+ * <p>The client follows the redirections of a cluster. If an old primary rejects a write with {@code READONLY},
+ * {@code MASTERDOWN} or {@code LOADING}, the client opens new connections and retries the call. With sentinels, it asks
+ * for the primary twice per second, because the old primary accepts writes for about ten more seconds and then loses
+ * them. Connections that have gone silent are replaced after about three seconds.
  *
  * <h2>What is not promised</h2>
  *

@@ -70,7 +70,8 @@ final class RedisReadWriteLocks implements ReadWriteBackend {
 
         private CompletionStage<Result> send(boolean waits, String term) {
             List<String> arguments = List.of(id(), Long.toString(ttl().toMillis()), side(), waits ? "1" : "0", term);
-            return backend.acks().run(request, keys().sharedRequest(), arguments);
+            return backend.acks()
+                    .run(request, keys().sharedRequest(backend.terms().markerOf(keys())), arguments);
         }
 
         private String side() {

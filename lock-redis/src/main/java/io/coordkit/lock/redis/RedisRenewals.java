@@ -90,14 +90,15 @@ final class RedisRenewals {
             keys.addAll(request.renewalKeys());
             arguments.add(request.holder());
         });
-        keys.addAll(List.of(batch.get(0).keys().highWater(), RedisKeys.marker(group.bucket())));
+        RedisKeys bucket = batch.get(0).keys();
+        keys.addAll(List.of(bucket.highWater(), terms.markerOf(bucket)));
         arguments.addAll(List.of(Long.toString(terms.gracePeriod().toMillis()), group.term()));
         CompletionStage<Result> call = acks.run(group.renewal(), keys, arguments);
         for (int i = 0; i < batch.size(); i++) {
             RedisRequest request = batch.get(i);
             int index = i;
             renewals.put(request, call.thenCompose(result -> {
-                String term = terms.learn(group.bucket(), result.reply());
+                String term = terms.learn(terms.numberOf(bucket), result.reply());
                 if (!term.equals(group.term())) {
                     request.releaseAgainIfEnded();
                 }

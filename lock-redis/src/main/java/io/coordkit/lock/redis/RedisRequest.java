@@ -170,7 +170,7 @@ abstract class RedisRequest implements Candidacy {
         backend.wakeups().add(this); // before the call, because the wake-up may arrive before the answer
         return send.apply(known.id()).thenCompose(result -> {
             if (((Number) result.reply().get(0)).intValue() == OTHER_TERM) {
-                backend.terms().learn(keys.bucketNumber(), result.reply());
+                backend.terms().learn(backend.terms().numberOf(keys), result.reply());
                 return runRequest(send, convert);
             }
             Optional<String> unacknowledged = result.unacknowledged();

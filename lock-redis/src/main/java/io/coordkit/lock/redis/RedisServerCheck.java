@@ -25,6 +25,7 @@ import io.coordkit.redis.internal.CommandCheck;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.internal.RedisFailure;
 import io.coordkit.redis.internal.RedisInfo;
+import io.coordkit.redis.internal.RedisScript;
 import io.coordkit.redis.internal.RedisSuitability;
 import io.coordkit.redis.internal.ScriptCommand;
 import java.util.Collection;
@@ -89,6 +90,31 @@ final class RedisServerCheck {
         return !refused.contains(SET);
     }
 
+    /**
+     * Returns whether scripts on any keys may use the same marker; see {@link RedisTerms}. A proxy can hide its shards.
+     * It then rejects a script with keys of several shards, or runs it on the shard of the first key.
+     *
+     * @throws BackendUnreachableException if Redis does not answer
+     */
+    static boolean hasOneShard(RedisConnection redis) {
+        if (redis.isCluster()) {
+            return false;
+        }
+        RedisScript shard = RedisScript.load(RedisServerCheck.class, "term", "shard");
+        List<CompletionStage<List<Object>>> replies = IntStream.range(0, KEYS_IN_CLUSTER)
+                .mapToObj(i -> shard.run(redis, List.of(RedisKeys.unused(i), RedisKeys.SHARED_MARKER), List.of("")))
+                .toList();
+        try {
+            return replies.stream().map(RedisServerCheck::join).distinct().count() == 1;
+        } catch (BackendUnreachableException e) {
+            String reason = RedisFailure.reason(e);
+            if (reason.startsWith("CROSSSLOT") || RedisFailure.isRefusedCommand(reason)) {
+                return false; // also for a user that is limited to the keys of one bucket
+            }
+            throw e;
+        }
+    }
+
     private static Set<ScriptCommand> refusedCommands(RedisConnection redis) {
         List<CompletionStage<Set<ScriptCommand>>> answers = IntStream.range(0, redis.isCluster() ? KEYS_IN_CLUSTER : 1)
                 .mapToObj(number -> COMMANDS.refused(redis, RedisKeys.unused(number)))
@@ -131,8 +157,9 @@ final class RedisServerCheck {
     static void requireForFences(RedisConnection redis) {
         for (RedisInfo info : differentInfos(redis)) {
             if (!info.isComplete()) {
-                log.warn("Redis does not report its maxmemory-policy, or this user may not read INFO. So it is not checked"
- + " whether Redis may evict fences. Make sure that the policy does not begin with allkeys");
+                log.warn(
+                        "Redis does not report its maxmemory-policy, or this user may not read INFO. So it is not checked"
+                                + " whether Redis may evict fences. Make sure that the policy does not begin with allkeys");
             }
             if (info.mayEvictPermanentKeys()) {
                 throw new ConfigurationException("Redis has " + info.memory()

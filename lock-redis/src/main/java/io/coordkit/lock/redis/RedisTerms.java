@@ -17,7 +17,7 @@ import org.slf4j.LoggerFactory;
  *
  * <ol>
  *   <li>Redis grants a lock only to a request that names the current term. The first script that runs on a new primary
- *       notices the change by the bucket's marker; see {@code term.lua}.
+ *       notices the change by a key, the <em>marker</em>; see {@code term.lua}.
  *   <li>A client requests no lock during the first seconds of a term, the <em>grace period</em>. A server that no client
  *       has known before has none.
  *   <li>Meanwhile, each holder renews its lock, and names the term in which Redis last had it. If the lock is missing,
@@ -25,15 +25,16 @@ import org.slf4j.LoggerFactory;
  *       {@link RedisWatch} sees to it that this happens in time.
  * </ol>
  *
- * <p>Each bucket has its own marker, because a script can use only the keys of one shard. That also holds behind a
- * proxy, where the client cannot see the shards.
+ * <p>A script can use only the keys of one shard. So if Redis has several, each bucket has its own marker. Otherwise
+ * they share one, which a busy client keeps fresh enough to be trusted without {@code INFO}. Markers are numbered from 0.
  */
 final class RedisTerms {
     private static final Logger log = LoggerFactory.getLogger(RedisTerms.class);
     private static final Duration BETWEEN_WARNINGS = Duration.ofSeconds(5);
 
     private final RedisPolicy policy;
-    private final AtomicReferenceArray<Term> byBucket;
+    private final List<String> markers;
+    private final AtomicReferenceArray<Term> byMarker;
     private final Throttle warnings = new Throttle(BETWEEN_WARNINGS, System::nanoTime);
 
     /**
@@ -41,7 +42,7 @@ final class RedisTerms {
      * @param graceEnd when the grace period ends, by {@link System#nanoTime}
      */
     record Term(String id, long graceEnd) {
-        /** Equal for all buckets of one server process. */
+        /** Equal for all markers of one server process. */
         String server() {
             return id.substring(0, id.indexOf(':') + 1);
         }
@@ -52,36 +53,55 @@ final class RedisTerms {
         }
     }
 
-    RedisTerms(RedisPolicy policy) {
+    RedisTerms(RedisPolicy policy, boolean hasOneShard) {
         this.policy = policy;
+        this.markers = hasOneShard
+                ? List.of(RedisKeys.SHARED_MARKER)
+                : IntStream.range(0, RedisKeys.BUCKETS)
+                        .mapToObj(RedisKeys::marker)
+                        .toList();
         Term unknown = new Term("", System.nanoTime());
-        this.byBucket = new AtomicReferenceArray<>(
-                IntStream.range(0, RedisKeys.BUCKETS).mapToObj(any -> unknown).toArray(Term[]::new));
+        this.byMarker =
+                new AtomicReferenceArray<>(markers.stream().map(any -> unknown).toArray(Term[]::new));
     }
 
     Duration gracePeriod() {
         return policy.gracePeriod();
     }
 
-    Term of(int bucket) {
-        return byBucket.get(bucket);
+    /** The keys of all markers. */
+    List<String> markers() {
+        return markers;
+    }
+
+    /** The number of the marker for these keys. */
+    int numberOf(RedisKeys keys) {
+        return keys.bucketNumber() % markers.size();
+    }
+
+    String markerOf(RedisKeys keys) {
+        return markers.get(numberOf(keys));
+    }
+
+    Term of(int marker) {
+        return byMarker.get(marker);
     }
 
     Term of(RedisKeys keys) {
-        return of(keys.bucketNumber());
+        return of(numberOf(keys));
     }
 
     /** Notes the term and its age, with which the reply of a script ends. Returns the term's ID. */
-    String learn(int bucket, List<Object> reply) {
+    String learn(int marker, List<Object> reply) {
         String id = String.valueOf(reply.get(reply.size() - 2));
-        Term before = of(bucket);
+        Term before = of(marker);
         if (!id.equals(before.id())) {
             String cause = id.split(":", -1)[1];
             boolean isComplete = cause.equals("new") || (cause.equals("promoted") && policy.trustsReplicas());
             long age = ((Number) reply.get(reply.size() - 1)).longValue();
             Duration left = isComplete ? Duration.ZERO : policy.gracePeriod().minusMillis(age);
             Term term = new Term(id, System.nanoTime() + left.toNanos());
-            byBucket.set(bucket, term);
+            byMarker.set(marker, term);
             if (!before.id().isEmpty() && !cause.equals("new") && warnings.tryPass()) {
                 log.warn(
                         "Redis has restarted or failed over. This client reclaims the locks that it holds, and gets"

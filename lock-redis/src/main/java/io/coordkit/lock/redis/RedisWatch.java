@@ -31,10 +31,11 @@ final class RedisWatch {
     /** A client library takes much longer than the grace period to give up a connection to a host that is gone. */
     private static final Duration SILENCE = Duration.ofSeconds(1);
 
-    /** A shard that is down must not stop the start. Its buckets are asked again later. */
+    /** A shard that is down must not stop the start. Its markers are asked again later. */
     private static final Duration FIRST_ANSWERS = Duration.ofSeconds(5);
 
-    private final RedisScript read = RedisScript.load(RedisWatch.class, "term", "term-read");
+    private static final RedisScript READ = RedisScript.load(RedisWatch.class, "term", "term-read");
+
     private final RedisConnection redis;
     private final RedisTerms terms;
     private final Supplier<CompletableFuture<Void>> reclaim;
@@ -53,8 +54,8 @@ final class RedisWatch {
     void start() {
         SharedTimer.completeAfter(FIRST_ANSWERS, null, askPrimaries()).join();
         askLater();
-        Duration left = buckets()
-                .map(bucket -> terms.of(bucket).graceLeft())
+        Duration left = markers()
+                .map(marker -> terms.of(marker).graceLeft())
                 .max(Comparator.naturalOrder())
                 .orElseThrow();
         if (!left.isZero()) {
@@ -82,27 +83,27 @@ final class RedisWatch {
         });
     }
 
-    private static Stream<Integer> buckets() {
-        return IntStream.range(0, RedisKeys.BUCKETS).boxed();
+    private Stream<Integer> markers() {
+        return IntStream.range(0, terms.markers().size()).boxed();
     }
 
     /** The result completes when all calls have succeeded or failed. */
     private CompletableFuture<Void> askPrimaries() {
-        Collection<List<Integer>> byServer = buckets()
-                .collect(Collectors.groupingBy(bucket -> terms.of(bucket).server()))
+        Collection<List<Integer>> byServer = markers()
+                .collect(Collectors.groupingBy(marker -> terms.of(marker).server()))
                 .values();
         int position = turn++;
-        return all(byServer.stream().map(buckets -> askPrimary(buckets, position)));
+        return all(byServer.stream().map(markers -> askPrimary(markers, position)));
     }
 
     /**
-     * Asks for one bucket of a server, each time for another, because single buckets can move. After a change, asks for
-     * all of them. A bucket whose call fails stays with its old server, so the next turn finds the change again.
+     * Asks for one marker of a server, each time for another, because a cluster can move single ones. After a change, asks for
+     * all of them. A marker whose call fails stays with its old server, so the next turn finds the change again.
      */
-    private CompletableFuture<Void> askPrimary(List<Integer> buckets, int position) {
-        return ask(buckets.get(Math.floorMod(position, buckets.size())))
+    private CompletableFuture<Void> askPrimary(List<Integer> markers, int position) {
+        return ask(markers.get(Math.floorMod(position, markers.size())))
                 .thenCompose(changed -> changed
-                        ? all(buckets.stream().map(this::ask)).thenCompose(asked -> reclaim())
+                        ? all(markers.stream().map(this::ask)).thenCompose(asked -> reclaim())
                         : CompletableFuture.<Void>completedFuture(null));
     }
 
@@ -112,13 +113,13 @@ final class RedisWatch {
                 .exceptionally(closedLibrary -> null);
     }
 
-    /** Returns whether the bucket has another term than the known one. A failed call counts as no change. */
-    private CompletableFuture<Boolean> ask(int bucket) {
-        String known = terms.of(bucket).id();
-        return CompletableFuture.completedFuture(List.of(RedisKeys.marker(bucket)))
-                .thenCompose(marker -> read.run(redis, marker, List.of(known))) // a closed client library throws
+    /** Returns whether the marker has another term than the known one. A failed call counts as no change. */
+    private CompletableFuture<Boolean> ask(int marker) {
+        String known = terms.of(marker).id();
+        return CompletableFuture.completedFuture(List.of(terms.markers().get(marker)))
+                .thenCompose(keys -> READ.run(redis, keys, List.of(known))) // a closed client library throws
                 .handle((reply, failure) ->
-                        failure == null && !terms.learn(bucket, reply).equals(known));
+                        failure == null && !terms.learn(marker, reply).equals(known));
     }
 
     private static CompletableFuture<Void> all(Stream<? extends CompletableFuture<?>> calls) {

@@ -1,5 +1,5 @@
--- This file is put before the text of each script that grants or renews locks. It takes away the last key, the marker of
--- the bucket, and the last argument, the term that the caller knows. RedisTerms explains terms, and RedisKeys the marker.
+-- This file is put before the text of each script that grants or renews locks. It takes away the last key, the marker,
+-- and the last argument, the term that the caller knows. RedisTerms explains terms, and RedisKeys the marker.
 local marker, known = table.remove(KEYS), table.remove(ARGV)
 
 -- INFO costs as much as the rest of a request. So a marker is trusted for this many ms after INFO has confirmed it. A
@@ -42,7 +42,8 @@ end
 -- Returns the term of this primary, and begins it if this is the first call after a restart or failover.
 local function current_term(now, only_reads)
   local checked, stored = string.match(redis.call('GET', marker) or '', '^(%d+) (.+)$')
-  if stored == known and now - checked >= 0 and now - checked < TRUSTED then
+  local since_check = stored == known and now - checked
+  if since_check and since_check >= 0 and since_check < TRUSTED then
     return stored
   end
   local run = info('server', 'run_id', '^%x%x%x%x%x%x%x%x%x%x%x%x')

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.Test;
 /** Thousands of locks at once: the connections, threads and calls that they need, and the keys that they leave. */
 class RedisCrowdTest {
     private static final Duration MAX_WAIT = ofMinutes(2);
-    /** The highest grant and the marker of each bucket. */
-    private static final int PERMANENT_KEYS = 2 * RedisKeys.BUCKETS;
+    /** The highest grant of each bucket, and the marker. */
+    private static final int PERMANENT_KEYS = RedisKeys.BUCKETS + 1;
 
     private static final int AT_ONCE = 200;
     private static final int FEW = 500;

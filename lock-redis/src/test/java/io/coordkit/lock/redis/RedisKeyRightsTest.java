@@ -46,7 +46,7 @@ class RedisKeyRightsTest {
                     .withCauseInstanceOf(ConfigurationException.class)
                     .withMessageContainingAll("~shop:ck:*", ARRIVALS)
                     .withMessageNotContaining("secret");
-            assertThat(server.command("DBSIZE")).as("only the markers").isEqualTo("" + RedisKeys.BUCKETS);
+            assertThat(server.command("DBSIZE")).as("only the marker").isEqualTo("1");
 
             server.command("ACL", "SETUSER", "app", ARRIVALS);
             client.mutex("a").acquire(SOON).closeAndWait(SOON);

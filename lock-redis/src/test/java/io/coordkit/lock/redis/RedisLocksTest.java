@@ -107,7 +107,7 @@ class RedisLocksTest {
                     MAX_WAIT,
                     () -> redisson.getKeys().getKeysStream().allMatch(key -> key.endsWith("}:h")));
         }
-        assertThat(redisson.getKeys().count()).isBetween(1L, 2L * RedisKeys.BUCKETS);
+        assertThat(redisson.getKeys().count()).isBetween(1L, RedisKeys.BUCKETS + 1L);
         redisson.shutdown();
     }
 

@@ -14,6 +14,7 @@ import io.coordkit.lock.Locks;
 import io.coordkit.lock.Mutex;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.testkit.Patiently;
+import io.coordkit.testkit.server.RedisEndpoint;
 import io.coordkit.testkit.server.RedisServer;
 import io.coordkit.testkit.server.TcpProxy;
 import java.time.Duration;
@@ -88,7 +89,9 @@ class RedisReclaimTest {
     }
 
     private void awaitGracePeriod() {
-        await("a grace period", () -> server.command("GET", KEYS.marker()).contains(":restarted:"));
+        await(
+                "a grace period",
+                () -> server.command("GET", RedisKeys.SHARED_MARKER).contains(":restarted:"));
     }
 
     @Test
@@ -113,11 +116,11 @@ class RedisReclaimTest {
         holds.add(hold);
     }
 
-    /** Only the script can know of this change, because the client has not asked for this bucket since. */
+    /** The client asks only twice a second, so the request's own script must notice the change. */
     @Test
     void requestThatFindsTheChangeFirst_isNotGranted() throws Exception {
         LockClient client = open(ENDLESS);
-        server.command("SET", KEYS.marker(), "1 0123456789ab:new:1");
+        server.command("SET", RedisKeys.SHARED_MARKER, "1 0123456789ab:new:1");
 
         assertThatThrownBy(client.mutex("a")::tryAcquire).isInstanceOf(LockUnreachableException.class);
         assertThatThrownBy(client.readWrite("a").read()::tryAcquire).isInstanceOf(LockUnreachableException.class);
@@ -128,7 +131,7 @@ class RedisReclaimTest {
         Hold held = hold(open(ENDLESS).mutex("a"));
         CompletableFuture<Hold> waiting = open(ENDLESS).mutex("a").acquireAsync(ofMinutes(5));
         await("the waiter listens", () -> !server.command("PUBSUB", "CHANNELS").isBlank());
-        server.command("SET", KEYS.marker(), "1 0123456789ab:new:1");
+        server.command("SET", RedisKeys.SHARED_MARKER, "1 0123456789ab:new:1");
 
         held.closeAndWait(SOON);
 
@@ -165,7 +168,7 @@ class RedisReclaimTest {
     void extensionThatFindsTheChangeFirst_reclaims() throws Exception {
         Hold held = hold(open(ENDLESS).mutex("a").withLease(ofMinutes(1)));
         server.command("DEL", KEYS.lock());
-        server.command("SET", KEYS.marker(), "1 0123456789ab:new:1");
+        server.command("SET", RedisKeys.SHARED_MARKER, "1 0123456789ab:new:1");
 
         held.extend(ofHours(3));
 
@@ -303,12 +306,35 @@ class RedisReclaimTest {
         await("a reclaim", () -> server.command("EXISTS", KEYS.lock()).equals("1"));
     }
 
+    /** To a client that does not know of the cluster, its only node looks like a proxy with shards. */
+    @Test
+    void serverThatRejectsKeysOfSeveralSlots_hasAMarkerInEachBucket() throws Exception {
+        try (RedisEndpoint redis = RedisEndpoint.startCluster();
+                LockClient client = Patiently.open(
+                        () -> Locks.open("redis://" + redis.network().address()))) {
+            client.mutex("a").acquire(SOON).closeAndWait(SOON);
+
+            assertThat(redis.primary().command("KEYS", "*{term}*").lines()).hasSize(RedisKeys.BUCKETS);
+        }
+    }
+
+    @Test
+    void userOfOneBucket_reclaimsWithTheMarkerOfThatBucket() throws Exception {
+        server.command("ACL", "SETUSER", "app", "on", ">secret", "+@all", "&*", "~ck:{67}:*");
+        hold(open("app:secret@" + server.address(), ENDLESS).mutex("a"));
+
+        server.command("DEL", KEYS.lock());
+        server.command("SET", "ck:{67}:{term}:h", "1 0123456789ab:new:1");
+
+        await("a reclaim", () -> server.command("EXISTS", KEYS.lock()).equals("1"));
+    }
+
     /** The marker is a stored format. */
     @Test
     void marker_namesTheServersProcess() {
         open(NONE);
 
-        assertThat(server.command("GET", "ck:{67}:{term}:h"))
+        assertThat(server.command("GET", "ck:{term}:h"))
                 .matches("\\d{13} " + server.info("run_id").substring(0, 12) + ":new:\\d{13}");
     }
 }
