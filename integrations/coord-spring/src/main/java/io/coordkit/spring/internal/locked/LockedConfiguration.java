@@ -22,7 +22,8 @@ public class LockedConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static SchedulerCalls coordkitSchedulerCalls(LockedPostProcessor locked, ConfigurableApplicationContext context) {
+    static SchedulerCalls coordkitLockedSchedulerCalls(
+            LockedPostProcessor locked, ConfigurableApplicationContext context) {
         return new SchedulerCalls(locked, context, InstantSource.system(), System::nanoTime);
     }
 }
