@@ -9,6 +9,7 @@ import java.io.FileOutputStream;
 import java.io.OutputStream;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
@@ -86,7 +87,7 @@ public final class Coordctl {
         } catch (Terminal.ClosedPipe e) {
             return code;
         } catch (ParameterException e) {
-            terminal.message(String.valueOf(e.getMessage()));
+            terminal.message(withoutSecrets(String.valueOf(e.getMessage()), arguments));
             if (e instanceof UnmatchedArgumentException unmatched
                     && !unmatched.getSuggestions().isEmpty()) {
                 terminal.message("Did you mean " + String.join(" or ", unmatched.getSuggestions()) + "?");
@@ -103,6 +104,17 @@ public final class Coordctl {
         }
     }
 
+    /** Hides what a caller has meant as the value of a secret, as in {@code --password VALUE}. */
+    private static String withoutSecrets(String message, List<String> arguments) {
+        String shown = message;
+        for (int i = 1; i < arguments.size(); i++) {
+            if (arguments.get(i - 1).matches("(?i).*(password|secret)")) {
+                shown = shown.replace("'" + arguments.get(i) + "'", "'***'");
+            }
+        }
+        return shown;
+    }
+
     static CommandLine commandLine() {
         return new Coordctl().parser();
     }
@@ -110,11 +122,20 @@ public final class Coordctl {
     private CommandLine parser() {
         CommandLine parser = new CommandLine(this)
                 .registerConverter(Duration.class, Coordctl::duration)
+                .registerConverter(Path.class, Coordctl::path)
                 .setCaseInsensitiveEnumValuesAllowed(true)
                 .setExpandAtFiles(false)
                 .setOverwrittenOptionsAllowed(true);
         keepOrder(parser);
         return parser;
+    }
+
+    /** A path would lose a slash of an address, and its password would no longer be recognized. */
+    private static Path path(String text) {
+        if (text.contains("://")) {
+            throw new CommandLine.TypeConversionException("expected a file, but got an address");
+        }
+        return Path.of(text);
     }
 
     private static Duration duration(String text) {

@@ -27,6 +27,9 @@ class CoordctlTest {
             lock run x -- true                           | --config
             lock run x --config none.yml -- true         | none.yml does not exist
             lock run \uFFFD -- true                      | LC_ALL
+            settings --password s3cret                   | --password
+            settings --set a.password s3cret             | --help
+            settings --config redis://:s3cret@host      | expected a file
             lock redis://u:s3cret@host                   | redis://***@host
             lock run x --uri odd://u:s3cret@host -- true | odd
             """)
