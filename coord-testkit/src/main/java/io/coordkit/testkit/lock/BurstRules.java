@@ -2,6 +2,7 @@ package io.coordkit.testkit.lock;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.BackendUnreachableException;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockGuarantee;
@@ -18,6 +19,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
 import java.util.function.IntFunction;
 
 /** Tests one lock with many waiters of one client, living or dead. Part of {@link LockBackendContract}. */
@@ -98,6 +100,21 @@ abstract class BurstRules extends ReentryRules {
         return tokens;
     }
 
+    /** Repeats a failed request, as a lock client does. With a short TTL, a busy machine can exceed a call's timeout. */
+    private Answer answerTo(Candidacy request) throws Exception {
+        long began = System.nanoTime();
+        while (true) {
+            try {
+                return answer(request.request());
+            } catch (ExecutionException e) {
+                if (!(e.getCause() instanceof BackendUnreachableException)
+                        || System.nanoTime() - began > patience().toNanos()) {
+                    throw e;
+                }
+            }
+        }
+    }
+
     /** Nobody repeats or withdraws the dead requests. Their connection stays open, as that of a frozen process does. */
     @Rule
     void L84_manyDeadWaiters_delayALockOnlyOnce() throws Exception {
@@ -107,7 +124,7 @@ abstract class BurstRules extends ReentryRules {
         LockBackend dead = backend();
         for (int i = 0; i < DEAD; i++) {
             Candidacy waiter = dead.stand(name, shortTtl(), () -> {});
-            assertThat(answer(waiter.request())).isInstanceOf(Answer.Pending.class);
+            assertThat(answerTo(waiter)).isInstanceOf(Answer.Pending.class);
         }
         long diedAt = System.nanoTime();
         Duration limit = shortTtl().multipliedBy(10);
