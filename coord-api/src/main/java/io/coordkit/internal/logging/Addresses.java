@@ -1,7 +1,6 @@
 package io.coordkit.internal.logging;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.sql.WrappedUrls;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.regex.Matcher;
@@ -57,11 +56,14 @@ public final class Addresses {
         }
     }
 
-    /** Rejects a JDBC URL that its driver cannot parse. Drivers quote such a URL, and some write it to their own log. */
-    public static void checkJdbc(String url) {
-        String plain = WrappedUrls.plain(url);
+    /**
+     * Rejects a JDBC URL that its driver cannot parse. Drivers quote such a URL, and some write it to their own log.
+     *
+     * @param plain the URL without the names of wrapping drivers; empty if the driver is unknown
+     */
+    public static void checkJdbc(String url, String plain) {
         Matcher parts = OF_SERVER.matcher(plain);
-        if (!isWellFormed(url) || (WrappedUrls.hasKnownDriver(url) && parts.matches() && !suitsDriver(plain, parts))) {
+        if (!isWellFormed(url) || (parts.matches() && !suitsDriver(plain, parts))) {
             throw malformed(
                     "JDBC URL",
                     " Better, remove the account from the URL, and use the settings user and password. The URL"

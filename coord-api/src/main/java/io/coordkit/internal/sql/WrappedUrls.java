@@ -1,5 +1,6 @@
 package io.coordkit.internal.sql;
 
+import io.coordkit.internal.logging.Addresses;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
@@ -21,6 +22,11 @@ public final class WrappedUrls {
     /** Whether the URL leads to a known driver, with or without wrappers. */
     public static boolean hasKnownDriver(String jdbcUrl) {
         return WRAPPERS.matcher(jdbcUrl).find();
+    }
+
+    /** See {@link Addresses#checkJdbc}. */
+    public static void requireWellFormed(String jdbcUrl) {
+        Addresses.checkJdbc(jdbcUrl, hasKnownDriver(jdbcUrl) ? plain(jdbcUrl) : "");
     }
 
     /** Whether the URL names the AWS Advanced JDBC Wrapper. */

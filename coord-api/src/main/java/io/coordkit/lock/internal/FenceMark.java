@@ -1,7 +1,6 @@
 package io.coordkit.lock.internal;
 
 import io.coordkit.lock.Hold;
-import io.coordkit.lock.internal.engine.FenceRejection;
 import java.util.Locale;
 
 /**
@@ -22,16 +21,6 @@ public final class FenceMark {
      */
     public static String of(int era, Hold hold) {
         return String.format(Locale.ROOT, "%010d:%019d", checkEra(era), hold.token());
-    }
-
-    /**
-     * Returns the rejection of a hold by a newer mark.
-     *
-     * @param fence names the fence at the beginning of a message
-     */
-    public static FenceRejection rejection(String fence, int era, Hold hold, String newer) {
-        String[] parts = newer.split(":", 2);
-        return new FenceRejection(fence, era, hold, Long.parseLong(parts[0]), Long.parseLong(parts[1]));
     }
 
     /**

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.sql.WrappedUrls;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -30,7 +31,7 @@ class AddressesTest {
             """)
     void unusualAddress_isAccepted(String address, String place) {
         if (address.startsWith("jdbc:")) {
-            Addresses.checkJdbc(address);
+            WrappedUrls.requireWellFormed(address);
         } else {
             Addresses.check("URI", address);
         }
@@ -52,7 +53,7 @@ class AddressesTest {
                 "jdbc:oracle:thin:app/hush@//db:1521/shop"
             })
     void urlThatItsDriverWouldQuote_isRejected(String url) {
-        assertThatThrownBy(() -> Addresses.checkJdbc(url))
+        assertThatThrownBy(() -> WrappedUrls.requireWellFormed(url))
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("percent-encode")
                 .hasMessageNotContaining("hush");

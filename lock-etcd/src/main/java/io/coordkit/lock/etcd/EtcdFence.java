@@ -4,6 +4,7 @@ import io.coordkit.etcd.internal.EtcdCalls;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.internal.FenceMark;
+import io.coordkit.lock.internal.engine.FenceRejection;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KV;
@@ -99,7 +100,7 @@ public final class EtcdFence {
                             response.getGetResponses().get(0).getKvs().get(0).getValue();
                     String name = "The fence of key '"
                             + LogText.escape(LogText.excerpt(key.toString(StandardCharsets.UTF_8))) + "'";
-                    return FenceMark.rejection(name, era, hold, newer.toString(StandardCharsets.US_ASCII))
+                    return FenceRejection.byMark(name, era, hold, newer.toString(StandardCharsets.US_ASCII))
                             .requireStaleAsync()
                             .thenApply(stale -> false);
                 });

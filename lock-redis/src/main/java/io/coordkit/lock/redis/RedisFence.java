@@ -4,6 +4,7 @@ import io.coordkit.BackendUnreachableException;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.internal.FenceMark;
+import io.coordkit.lock.internal.engine.FenceRejection;
 import io.coordkit.redis.RedisAccess;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.internal.RedisFailure;
@@ -142,7 +143,7 @@ public final class RedisFence {
             return true;
         }
         String name = "The fence of key '" + LogText.escape(LogText.excerpt(key)) + "'";
-        FenceMark.rejection(name, era, hold, answer.get(1).toString()).requireStale();
+        FenceRejection.byMark(name, era, hold, answer.get(1).toString()).requireStale();
         return false;
     }
 

@@ -25,6 +25,7 @@ class InternalPackagesTest {
             // Locks and IDs.
             modules("lock-* coord-memory redis-client").mayUse("lock.internal"),
             modules("lock-etcd lock-zookeeper lock-sql lock-redlock").mayUse("lock.internal.backend"),
+            modules("lock-etcd lock-redis").mayUse("lock.internal.engine"), // their fences ask whether a hold is stale
             modules("id-* coord-hibernate").mayUse("id.internal"),
             modules("id-segment id-snowflake").mayUse("internal.assembly"),
 

@@ -9,10 +9,10 @@ import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.assembly.PartSettings;
 import io.coordkit.internal.assembly.ServiceDescription;
 import io.coordkit.internal.assembly.TwoPhaseProvider;
-import io.coordkit.internal.logging.Addresses;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.WrappedUrls;
 import io.coordkit.jdbc.internal.source.DriverLogin;
 import io.coordkit.jdbc.internal.source.EmbeddedFiles;
 import io.coordkit.jdbc.internal.xa.FreshXaSource;
@@ -126,7 +126,7 @@ class SettingsTwoPhaseProvider implements TwoPhaseProvider {
             String name, String url, Duration answerTimeout, Settings settings, PartContext context) {
         Optional<Object> client = settings.client(url);
         if (client.isEmpty()) {
-            Addresses.checkJdbc(url);
+            WrappedUrls.requireWellFormed(url);
             String bounded = JdbcUrl.bounded(url, CONNECT_TIMEOUT, answerTimeout);
             DriverLogin login = DriverLogin.of(settings, "", url);
             XADataSource fresh = new FreshXaSource(() -> source(name, bounded, login));

@@ -1,6 +1,5 @@
 package io.coordkit.jdbc.internal.source;
 
-import io.coordkit.internal.logging.Addresses;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.internal.sql.WrappedUrls;
 import io.coordkit.sql.JdbcUrl;
@@ -47,7 +46,7 @@ public final class UrlSource implements OwnSource {
      */
     public UrlSource(String url, DriverLogin login, Duration connect, Duration answer) {
         this(url, login, connect, answer, connection -> {});
-        Addresses.checkJdbc(url);
+        WrappedUrls.requireWellFormed(url);
     }
 
     private UrlSource(String url, DriverLogin login, Duration connect, Duration answer, Consumer<Connection> onOpen) {

@@ -162,7 +162,7 @@ class ScheduledJobTest {
             context.registerBean(TaskScheduler.class, () -> Mockito.mock(TaskScheduler.class));
             context.registerBean("jobs", Jobs.class);
             context.registerBean(
-                    "coordkitSchedulerCalls",
+                    "coordkitLockedSchedulerCalls",
                     SchedulerCalls.class,
                     () -> new SchedulerCalls(
                             context.getBean(LockedPostProcessor.class), context, () -> now, this::tick));
