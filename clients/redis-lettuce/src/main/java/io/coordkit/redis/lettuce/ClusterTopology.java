@@ -25,7 +25,7 @@ import java.util.stream.Stream;
 
 /** Connections to the nodes of a cluster, as the client's view of the cluster names them. */
 final class ClusterTopology implements LettuceTopology {
-    private static final Duration AFTER_FAILURE = Duration.ofSeconds(2);
+    private static final Duration AFTER_FAILURE = Duration.ofSeconds(1);
     private static final Duration WHILE_LISTENING = Duration.ofSeconds(10);
 
     private final RedisClusterClient client;
@@ -37,6 +37,7 @@ final class ClusterTopology implements LettuceTopology {
     private final Set<String> subscribedAt = ConcurrentHashMap.newKeySet();
 
     private final Throttle checks = new Throttle(AFTER_FAILURE, System::nanoTime);
+    private volatile CompletableFuture<Void> refresh = CompletableFuture.completedFuture(null);
 
     ClusterTopology(RedisClusterClient client) {
         this.client = client;
@@ -142,7 +143,11 @@ final class ClusterTopology implements LettuceTopology {
         if (!checks.tryPassAfter(recently)) {
             return;
         }
-        var unused = client.refreshPartitionsAsync();
+        if (refresh.isDone()) {
+            refresh = client.refreshPartitionsAsync().toCompletableFuture();
+        } else {
+            var unused = calls.get().thenAccept(ClusterPromotions::find);
+        }
         calls.replaceIf(cluster -> callsProbe.findsSilence(
                 primariesOf(cluster.getPartitions()), node -> ClusterProbe.ping(cluster, node), limit));
         subscriptions.replaceIf(cluster -> subscriptionsProbe.findsSilence(
