@@ -175,6 +175,12 @@ final class RedisMutexRequest extends RedisRequest {
                 });
     }
 
+    @Override
+    public CompletionStage<Renewal> keepAfterRelease(Duration time) {
+        backend.renewals().release(this);
+        return keepFor(time);
+    }
+
     /** A call may be the first to reach a new primary. So a lock counts as lost only if it cannot be reclaimed. */
     private CompletionStage<Renewal> unlessReclaimed(Renewal answer, Duration time) {
         if (answer instanceof Renewal.Extended) {

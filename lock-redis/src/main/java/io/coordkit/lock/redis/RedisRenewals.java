@@ -1,6 +1,7 @@
 package io.coordkit.lock.redis;
 
 import io.coordkit.BackendUnreachableException;
+import io.coordkit.internal.concurrent.SharedTimer;
 import io.coordkit.lock.spi.Renewal;
 import io.coordkit.redis.internal.AcknowledgedCalls.Result;
 import io.coordkit.redis.internal.RedisScript;
@@ -13,8 +14,10 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 
 /**
  * Renews held locks in batches. One call to Redis renews up to 500 locks of the same kind and bucket. A bucket is a
@@ -27,6 +30,10 @@ final class RedisRenewals {
     private final ReplicaAcks acks;
     private final RedisTerms terms;
     private final Set<RedisRequest> held = ConcurrentHashMap.newKeySet();
+    /** Locks that stay taken only for their minimum time. */
+    private final Set<RedisRequest> released = ConcurrentHashMap.newKeySet();
+
+    private final AtomicBoolean reclaimsReleased = new AtomicBoolean();
 
     RedisRenewals(ReplicaAcks acks, RedisTerms terms) {
         this.acks = acks;
@@ -41,23 +48,54 @@ final class RedisRenewals {
         held.add(request);
     }
 
+    /** Notes that only the minimum time of a lock is left. */
+    void release(RedisRequest request) {
+        if (held.remove(request)) {
+            released.add(request);
+        }
+    }
+
     void remove(RedisRequest request) {
-        held.remove(request);
+        if (!held.remove(request)) {
+            released.remove(request);
+        }
     }
 
     /**
-     * Renews the locks of earlier terms now, and tells their holders of a loss. The result completes when all calls have
-     * succeeded or failed. A lock whose call fails keeps its term, and so is renewed again the next time.
+     * Renews the locks of earlier terms now, and tells their holders of a loss. The result completes when the calls for
+     * running jobs have succeeded or failed. A lock whose call fails keeps its term, and so is renewed again the next time.
      */
     CompletableFuture<Void> reclaim() {
-        List<RedisRequest> due = held.stream()
+        return reclaim(ofEarlierTerms(held).toList()).thenRun(() -> {
+            if (reclaimsReleased.compareAndSet(false, true)) {
+                reclaimNext(ofEarlierTerms(released).toList(), 0);
+            }
+        });
+    }
+
+    private Stream<RedisRequest> ofEarlierTerms(Set<RedisRequest> requests) {
+        return requests.stream()
                 .filter(request ->
-                        !request.term().equals(terms.of(request.keys()).id()))
-                .toList();
+                        !request.term().equals(terms.of(request.keys()).id()));
+    }
+
+    /** There may be very many released locks, and each takes a call. Small portions leave room for running jobs. */
+    private void reclaimNext(List<RedisRequest> due, int from) {
+        if (from >= due.size()) {
+            reclaimsReleased.set(false);
+            return;
+        }
+        List<RedisRequest> portion = due.subList(from, Math.min(due.size(), from + MAX_PER_CALL));
+        var unused = reclaim(portion.stream().filter(released::contains).toList())
+                .thenRun(() -> SharedTimer.after(Duration.ZERO, () -> reclaimNext(due, from + MAX_PER_CALL)));
+    }
+
+    private CompletableFuture<Void> reclaim(List<RedisRequest> due) {
         List<CompletionStage<Renewal>> renewals = renew(due);
         return CompletableFuture.allOf(IntStream.range(0, due.size())
                 .mapToObj(i -> renewals.get(i).handle((renewal, failure) -> {
-                    if (renewal instanceof Renewal.Gone gone && held.remove(due.get(i))) {
+                    if (renewal instanceof Renewal.Gone gone) {
+                        remove(due.get(i));
                         due.get(i).lost(gone.reason());
                     }
                     return renewal;

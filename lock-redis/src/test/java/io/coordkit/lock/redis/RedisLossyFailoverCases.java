@@ -65,6 +65,26 @@ abstract class RedisLossyFailoverCases {
         }
     }
 
+    @Test
+    void primaryOfAClusterThatGoesSilent_isLeft() throws Exception {
+        try (RedisCluster redis = RedisCluster.start()) {
+            RedisServer primary = redis.masterOf(KEYS.lock());
+            RedisServer replica = redis.servers()
+                    .get(redis.servers().indexOf(primary) + redis.masters().size());
+            Patiently.await(
+                    "the replica follows",
+                    () -> replica.info("master_link_status").equals("up"));
+            locksAreReclaimed(redis.uri(), primary, () -> {
+                Patiently.await(
+                        "the replica lacks the locks",
+                        () -> replica.info("master_repl_offset").equals(primary.info("master_repl_offset")));
+                primary.pause();
+                replica.command("CLUSTER", "FAILOVER", "TAKEOVER");
+                return replica;
+            });
+        }
+    }
+
     private void locksAreReclaimed(String uri, RedisServer old, Supplier<RedisServer> failOver) throws Exception {
         try (Application application = application(RedisAddress.parse(uri));
                 LockClient byUri = Patiently.open(() -> RedisLocks.connect(uri, OPTIONS, CoordObserver.NONE));

@@ -188,6 +188,31 @@ class RedisReclaimTest {
     }
 
     @Test
+    void manyMinimumTimes_areAllReclaimed_afterTheLockOfARunningJob() throws Exception {
+        int many = 1_200;
+        LockClient client = open(ENDLESS);
+        for (int i = 0; i < many; i++) {
+            client.mutex("done:" + i)
+                    .withLease(ofHours(1), ofHours(1))
+                    .acquire(SOON)
+                    .closeAndWait(SOON);
+        }
+        hold(client.mutex("a"));
+        restart();
+
+        await("all minimum times", () -> {
+            long reclaimed = server.command("KEYS", "*:l:done:*")
+                    .lines()
+                    .filter(key -> !key.isBlank())
+                    .count();
+            assertThat(reclaimed == 0 || server.command("EXISTS", KEYS.lock()).equals("1"))
+                    .as("the running job comes first")
+                    .isTrue();
+            return reclaimed == many;
+        });
+    }
+
+    @Test
     void releasedLock_isNotReclaimed() throws Exception {
         LockClient client = open(ENDLESS);
         hold(client.mutex("a")).closeAndWait(SOON);
