@@ -4,10 +4,14 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.Locale;
 import java.util.Optional;
+import java.util.regex.Pattern;
 
 /** Finds the valid name that the author of a misspelt name most likely meant. */
 public final class SpellingSuggestion {
     private static final int SIMILAR = 3;
+
+    /** A separator between two digits counts: {@code 1-12} is not {@code 11-2}. */
+    private static final Pattern SEPARATOR = Pattern.compile("(?<![0-9])[^a-z0-9]|[^a-z0-9](?![0-9])");
 
     private SpellingSuggestion() {}
 
@@ -35,6 +39,35 @@ public final class SpellingSuggestion {
     /** Returns whether the given name differs from the known one only by a slip of the finger. */
     public static boolean isMisspelling(String given, String known) {
         return !given.equals(known) && edits(plain(given), plain(known)) <= (known.length() > 2 * SIMILAR ? 2 : 1);
+    }
+
+    /**
+     * A narrower test than {@link #isMisspelling}, for names that users choose, where {@code cart} and {@code card} are
+     * both likely. Ignores case and separators, and allows one of these: a plural ending, a swap of two neighboring
+     * letters, or a doubled letter.
+     */
+    public static boolean isSameWord(String one, String other) {
+        String first = SEPARATOR.matcher(plain(one)).replaceAll("");
+        String second = SEPARATOR.matcher(plain(other)).replaceAll("");
+        return first.equals(second) || isVariant(first, second) || isVariant(second, first);
+    }
+
+    private static boolean isVariant(String variant, String word) {
+        for (int i = 0; i < word.length(); i++) {
+            char letter = word.charAt(i);
+            if (!Character.isLetter(letter)) {
+                continue;
+            }
+            String before = word.substring(0, i);
+            String after = word.substring(i + 1);
+            boolean swapped = !after.isEmpty()
+                    && Character.isLetter(after.charAt(0))
+                    && variant.equals(before + after.charAt(0) + letter + after.substring(1));
+            if (swapped || variant.equals(before + letter + letter + after)) {
+                return true;
+            }
+        }
+        return variant.equals(word + "s") || variant.equals(word.replaceFirst("y$", "i") + "es");
     }
 
     /** Returns the name in lower case, with hyphens instead of underscores. */

@@ -107,13 +107,13 @@ public record PartSettings(ServiceDescription service, KitRuntime runtime, PartC
         return IdKeys.tags(keys);
     }
 
-    /** For a sequence without settings: returns a configured one whose name differs only by a slip of the finger. */
+    /** For a sequence without settings: returns a configured one whose name is another spelling of its own. */
     public Optional<String> tagMeantBy(String tag) {
         Set<String> configured = IdKeys.tags(all().below("ids").keys());
         return configured.contains(tag)
                 ? Optional.empty()
                 : configured.stream()
-                        .filter(known -> SpellingSuggestion.isMisspelling(tag, known))
+                        .filter(known -> SpellingSuggestion.isSameWord(tag, known))
                         .findFirst();
     }
 

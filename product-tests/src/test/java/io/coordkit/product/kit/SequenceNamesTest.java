@@ -67,7 +67,7 @@ class SequenceNamesTest {
             assertThatThrownBy(() -> kit.ids("orders"))
                     .isInstanceOf(ConfigurationException.class)
                     .hasMessageContainingAll("close to 'order'", "coordkit.ids.orders.type=segment");
-            assertThat(kit.ids("invoice").next()).isOne();
+            assertThat(kit.ids("border").next()).isOne();
         }
         try (Coordkit kit = Coordkit.on(database)
                 .set("coordkit.ids.order.type", "segment")
