@@ -1,5 +1,7 @@
 package io.coordkit.id.sql;
 
+import io.coordkit.config.Settings;
+import io.coordkit.config.internal.SegmentSetting;
 import io.coordkit.id.sql.RangeNumbering.Row;
 import org.jspecify.annotations.Nullable;
 
@@ -15,6 +17,9 @@ record CounterOrigin(@Nullable String writer, @Nullable String reader, long rece
     static final String STEP_COLUMN = "coordkit_step";
 
     private static final int SKIPPED_STEPS = 100;
+    /** One batch makes a quiet generator fetch very large ranges, and the row may have lost all record of those. */
+    private static final long LEAST_SKIP = 2L * SegmentSetting.MAX_STEP.get(Settings.NONE);
+
     private static final int SHARE_OF_REST = 10;
     /** Each allocation lowers the recent step by this share, so that one burst does not count for ever. */
     private static final int FADING = 16;
@@ -33,7 +38,8 @@ record CounterOrigin(@Nullable String writer, @Nullable String reader, long rece
     long skip(Row row, long step, long limit) {
         long allowed = Math.max(0, limit - row.maxId()) / SHARE_OF_REST;
         long largest = Math.max(recentStep, step);
-        long skip = largest > allowed / SKIPPED_STEPS ? allowed : largest * SKIPPED_STEPS;
+        long ofSteps = largest > allowed / SKIPPED_STEPS ? allowed : largest * SKIPPED_STEPS;
+        long skip = Math.min(allowed, Math.max(ofSteps, LEAST_SKIP + row.step() - 1));
         return skip - skip % row.step();
     }
 

@@ -32,7 +32,7 @@ import javax.sql.DataSource;
  * <p>{@link SqlRangeTable} lists the supported kinds of tables: the classic
  * {@code id_generator (id, biz_type, max_id, step, version)}, the table {@code leaf_alloc} of the ID server Leaf, or
  * auto-increment columns. An existing table with these columns can be used. If the account may, the start adds two
- * nullable columns to {@code id_generator}, with which the first allocation after a failover skips 100 ranges. The first
+ * nullable columns to {@code id_generator}, with which the first allocation after a failover skips ahead. The first
  * range of a new tag starts at 1, and its row is created then. If a table of another kind has a higher counter for a tag, the ranges
  * continue above it. If neither options nor the setting {@code table} name a table, a tag that has only a row in
  * {@code leaf_alloc} uses that row.

@@ -43,17 +43,26 @@ class ServerColumnTest {
     @Test
     void counter_skips100OfItsLargestRecentRanges_once() {
         RangeAllocator ranges = SqlRangeAllocator.using(database);
-        ranges.allocate("order", 16_000);
+        ranges.allocate("order", 32_000);
         IdRange last = ranges.allocate("order");
         move(COUNTERS);
 
         IdRange first = ranges.allocate("order");
 
-        assertThat(first.from()).isEqualTo(last.to() + 100 * 15_000);
+        assertThat(first.from()).isEqualTo(last.to() + 100 * 30_000);
         assertThat(first.size()).isEqualTo(1_000);
         assertThat(ranges.allocate("order").from()).isEqualTo(first.to());
         move(COUNTERS);
-        assertThat(ranges.allocate("order").from()).as("a skip is no range").isLessThan(first.to() + 100 * 15_000);
+        assertThat(ranges.allocate("order").from()).as("a skip is no range").isLessThan(first.to() + 100 * 30_000);
+    }
+
+    @Test
+    void quietCounter_skipsTwoRangesOfTheDefaultMaximumSize() {
+        RangeAllocator ranges = SqlRangeAllocator.using(database);
+        ranges.allocate("order");
+        move(COUNTERS);
+
+        assertThat(ranges.allocate("order").from()).isEqualTo(2_001_001);
     }
 
     @Test
@@ -71,11 +80,11 @@ class ServerColumnTest {
         SqlRangeGroup ranges = SqlRangeGroup.of(3, SqlRangeOptions.DEFAULTS).add(2, database);
         ranges.allocate("order");
         move(COUNTERS);
-        assertThat(ranges.allocate("order").from()).isEqualTo(304_001);
+        assertThat(ranges.allocate("order").from()).isEqualTo(2_005_001);
 
         move(COUNTERS);
-        assertThat(ranges.allocateAbove("order", 0, 0, 387_000).orElseThrow().from())
-                .isEqualTo(313_001);
+        assertThat(ranges.allocateAbove("order", 0, 0, 2_088_000).orElseThrow().from())
+                .isEqualTo(2_014_001);
     }
 
     @Test
