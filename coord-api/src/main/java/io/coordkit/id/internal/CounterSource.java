@@ -14,6 +14,11 @@ public interface CounterSource {
     /** Returns one counter for each store that has allocated a range of the tag. */
     List<RangeCounter> counters(String tag);
 
+    /** Whether a range of the tag can still come from a store that has no counter for it. */
+    default boolean lacksCounter(String tag) {
+        return counters(tag).isEmpty();
+    }
+
     /**
      * Allocates a range, and first raises a counter that is not above {@code last}. Empty if the allocator has no such
      * operation. A range that was reserved earlier can still be lower, so call {@link UsedIds#allocateAbove}.

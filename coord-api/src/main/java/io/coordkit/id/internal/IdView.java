@@ -29,6 +29,9 @@ public interface IdView extends AutoCloseable, HealthSource {
 
         /** See {@link UsedIds#skip}. */
         default void continueAbove(LongSupplier last) {}
+
+        /** See {@link UsedIds#skipIfNew}. */
+        default void startAbove(LongSupplier last) {}
     }
 
     /** The bits of Snowflake IDs, and the time at which they are used up. */

@@ -36,6 +36,16 @@ public final class UsedIds {
         }
     }
 
+    /**
+     * As {@link #skip}, but only for a new sequence. An existing counter knows better than a table, which can have rows
+     * with IDs from elsewhere. A generator decides once, so all tables of a new sequence count.
+     */
+    public static void skipIfNew(IdGenerator ids, LongSupplier last) {
+        if (ids instanceof IdView.Source source) {
+            source.startAbove(last);
+        }
+    }
+
     /** Allocates a range above {@code last}, and discards lower ones. See {@link CounterSource#allocateAbove}. */
     public static IdRange allocateAbove(RangeAllocator allocator, String tag, long wanted, long last, long limit) {
         long gap = 0;
@@ -69,7 +79,26 @@ public final class UsedIds {
      * be read: it may not exist yet, or have another name for each tenant.
      */
     public static long greatest(String table, String column, Reader database) {
-        String select = "SELECT MAX(" + column + ") FROM " + table + " WHERE " + column + " < " + OUT_OF_REACH;
+        return read(table, column, column + " < " + OUT_OF_REACH, database);
+    }
+
+    /** As {@link #greatest}, for a column that may hold text. Only values that consist of digits count. */
+    public static long greatestInText(String table, String column, Reader database) {
+        String text = "TRIM(CONCAT(" + column + ", ''))";
+        String rest = text; // each database has its own syntax for regular expressions
+        for (int digit = 0; digit <= 9; digit++) {
+            rest = "REPLACE(" + rest + ", '" + digit + "', '')";
+        }
+        int digits = Long.toString(OUT_OF_REACH - 1).length();
+        return read(
+                table,
+                "CAST(" + text + " AS DECIMAL(" + digits + "))",
+                "CHAR_LENGTH(" + text + ") BETWEEN 1 AND " + digits + " AND CHAR_LENGTH(" + rest + ") = 0",
+                database);
+    }
+
+    private static long read(String table, String value, String condition, Reader database) {
+        String select = "SELECT MAX(" + value + ") FROM " + table + " WHERE " + condition;
         try {
             return database.read(connection -> {
                 try (Statement statement = connection.createStatement()) {

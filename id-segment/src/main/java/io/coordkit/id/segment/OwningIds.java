@@ -35,6 +35,11 @@ record OwningIds(IdGenerator ids, Segments segments) implements IdGenerator, IdV
     }
 
     @Override
+    public void startAbove(LongSupplier last) {
+        UsedIds.skipIfNew(ids, last);
+    }
+
+    @Override
     public void close() {
         segments.close();
     }

@@ -15,6 +15,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -46,6 +47,11 @@ final class RangeFetch {
     /** See {@link UsedIds}. Any thread may read it, and {@link SegmentSupply} raises it under its lock. */
     volatile long lastUsed;
 
+    /** Where the first range began; 0 before it. */
+    private volatile long firstId;
+
+    private final AtomicReference<@Nullable Boolean> isNew = new AtomicReference<>();
+
     /** @param limit the first ID that the generator cannot issue */
     RangeFetch(String tag, RangeAllocator allocator, CoordObserver observer, LongSupplier ticker, long limit) {
         this.tag = tag;
@@ -74,6 +80,9 @@ final class RangeFetch {
 
         long began = ticker.getAsLong();
         IdRange range = UsedIds.allocateAbove(allocator, tag, jump > 0 ? jump : wanted, lastUsed, limit);
+        if (firstId == 0) {
+            firstId = range.from();
+        }
         if (counterCount > 0 && !accepts(range, jump > 0, onLoss)) {
             return Optional.empty();
         }
@@ -124,6 +133,23 @@ final class RangeFetch {
     /** Returns the unused end of a range to the store. The result says whether the store accepted it. */
     boolean giveBack(IdRange tail) {
         return allocator.giveBack(tag, tail);
+    }
+
+    /**
+     * Whether the store has no counter, or this generator has begun it at 1. The first answer stays. An allocator that
+     * shows no counters, such as the one in memory, counts as new. Any thread may call this.
+     */
+    boolean isNew() {
+        if (isNew.get() == null) {
+            boolean lacksCounter = !(allocator instanceof CounterSource source) || source.lacksCounter(tag);
+            isNew.compareAndSet(null, lacksCounter || firstId == 1);
+        }
+        return Boolean.TRUE.equals(isNew.get());
+    }
+
+    /** Any thread may call this. */
+    boolean hasFetched() {
+        return firstId > 0;
     }
 
     /** Reads the store without allocating a range. Any thread may call this. */

@@ -146,6 +146,12 @@ public final class SegmentIds implements PrefetchedIds {
         supply.continueAbove(last.getAsLong(), false);
     }
 
+    /** Internal: applications should not call this method. */
+    @Override
+    public void startAbove(LongSupplier last) {
+        supply.startAbove(last, false);
+    }
+
     @Override
     public void close() {
         if (supply.close()) {

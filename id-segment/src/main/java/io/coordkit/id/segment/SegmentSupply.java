@@ -324,6 +324,16 @@ final class SegmentSupply {
         }
     }
 
+    /** As {@link #continueAbove}, if the sequence is new. Otherwise the supplier is not called. */
+    void startAbove(LongSupplier last, boolean hasBlocks) {
+        if (ranges.isNew()) {
+            continueAbove(last.getAsLong(), hasBlocks);
+            if (ranges.hasFetched()) {
+                prefetch(); // raises the counter now, because generators that open later trust it
+            }
+        }
+    }
+
     /** Drops all segments, because a store that has lost writes may give their IDs to other processes too. */
     private void dropAll() {
         lock.lock();

@@ -143,6 +143,11 @@ final class StripedIds implements PrefetchedIds {
     }
 
     @Override
+    public void startAbove(LongSupplier last) {
+        supply.startAbove(last, true);
+    }
+
+    @Override
     public void close() {
         closed = true;
         if (supply.close()) {

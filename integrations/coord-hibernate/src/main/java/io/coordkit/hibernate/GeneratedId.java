@@ -14,7 +14,7 @@ import org.hibernate.annotations.IdGeneratorType;
  * A Hibernate ID generator annotation, which assigns each new entity a distributed ID from Coordkit. Put it beside
  * {@code @Id}, in place of {@code @GeneratedValue}. The ID has the type {@code Long} or {@code long}.
  *
- * <p>A segment sequence continues above the IDs that the entity's table has at startup.
+ * <p>A new segment sequence starts above the IDs that the entity's table has at startup.
  *
  * <p>The Spring Boot starter tells Hibernate where the generators are. Other applications use
  * {@link HibernateIds#settings}.

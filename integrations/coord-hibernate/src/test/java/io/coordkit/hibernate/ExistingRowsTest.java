@@ -20,7 +20,7 @@ import org.hibernate.SessionFactory;
 import org.hibernate.cfg.Configuration;
 import org.junit.jupiter.api.Test;
 
-/** A segment sequence continues above the IDs in the tables of its entities. */
+/** A new segment sequence starts above the IDs in the tables of its entities. */
 class ExistingRowsTest {
     @Entity(name = "item")
     @Inheritance(strategy = InheritanceType.TABLE_PER_CLASS)
@@ -57,6 +57,14 @@ class ExistingRowsTest {
                 .isEqualTo(9_501);
         assertThat(firstId(table("parcel", "5") + table("book", "70"), Parcel.class, Item.class, Book.class))
                 .isEqualTo(71);
+    }
+
+    @Test
+    void anExistingCounter_ignoresTheRows() throws SQLException {
+        String counter = "CREATE TABLE id_generator (biz_type VARCHAR(9), max_id BIGINT, step INT, version INT);"
+                + " INSERT INTO id_generator VALUES ('parcel', 40, 10, 0);";
+        assertThat(firstId(counter + table("parcel", "40, 2147483647"), Parcel.class))
+                .isEqualTo(41);
     }
 
     @Test

@@ -92,14 +92,14 @@ final class EntityIds implements BeanPostProcessor, AopInfrastructureBean, Smart
             }
             // A query stays in the queue while it runs, so that no other thread issues an ID before its result.
             for (LongSupplier last = tables.peek(); last != null; last = tables.peek()) {
-                UsedIds.skip(known, last);
+                UsedIds.skipIfNew(known, last);
                 tables.remove(last);
             }
             return known;
         }
 
         @Override
-        public void continueAbove(LongSupplier last) {
+        public void startAbove(LongSupplier last) {
             tables.add(last);
             if (started) { // Hibernate has started lazily, or in the background
                 var unused = generator();

@@ -25,7 +25,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 /**
  * Gives the application's {@link MyBatisPlusIds} to each {@code SqlSessionFactory} that has MyBatis-Plus's default
  * generator, whose worker ID is not leased. MyBatis-Plus passes the bean only to the factory that it configures itself.
- * Also makes the sequences continue above the IDs in the entities' tables. Thread-safe.
+ * Also makes new sequences start above the IDs in the entities' tables. Thread-safe.
  */
 final class MyBatisPlusFactories implements BeanPostProcessor, AopInfrastructureBean, SmartInitializingSingleton {
     private final ListableBeanFactory beans;
@@ -73,18 +73,22 @@ final class MyBatisPlusFactories implements BeanPostProcessor, AopInfrastructure
         if (!((own instanceof Placeholder placeholder ? placeholder.generator() : own) instanceof MyBatisPlusIds ids)) {
             return;
         }
+        UsedIds.Reader database = query -> {
+            try (SqlSession session = factory.openSession(true)) {
+                return query.run(session.getConnection());
+            }
+        };
         for (TableInfo table : TableInfoHelper.getTableInfos()) {
             if (factory.getConfiguration().hasStatement(table.getCurrentNamespace() + ".insert", false)
                     && table.havePK()
                     && table.getIdType() == IdType.ASSIGN_ID
-                    && List.of(Long.class, long.class, Integer.class, int.class).contains(table.getKeyType())) {
-                UsedIds.skip(
+                    && List.of(Long.class, long.class, Integer.class, int.class, String.class)
+                            .contains(table.getKeyType())) {
+                UsedIds.skipIfNew(
                         ids.generatorOf(table.getEntityType()),
-                        () -> UsedIds.greatest(table.getTableName(), table.getKeyColumn(), query -> {
-                            try (SqlSession session = factory.openSession(true)) {
-                                return query.run(session.getConnection());
-                            }
-                        }));
+                        () -> table.getKeyType() == String.class
+                                ? UsedIds.greatestInText(table.getTableName(), table.getKeyColumn(), database)
+                                : UsedIds.greatest(table.getTableName(), table.getKeyColumn(), database));
             }
         }
     }

@@ -12,8 +12,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * An ID generator for MyBatis-Plus, which assigns distributed IDs from Coordkit to entities that have the ID type
  * {@code ASSIGN_ID}. Define it as a bean. MyBatis-Plus then uses it for all entities, and for {@code IdWorker}. So does
- * each {@code SqlSessionFactory} bean of your own, unless its {@code GlobalConfig} has a custom generator. A segment
- * sequence continues above the IDs that the entities' tables have at startup.
+ * each {@code SqlSessionFactory} bean of your own, unless its {@code GlobalConfig} has a custom generator. A new segment
+ * sequence starts above the IDs that the entities' tables have at startup.
  *
  * <p>It never closes the generators. Immutable and thread-safe.
  */

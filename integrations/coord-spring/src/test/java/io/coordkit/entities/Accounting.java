@@ -50,7 +50,7 @@ class Accounting {
 
     @Bean
     IdentifierGenerator entityIds(@Qualifier("event") IdGenerator others, @Qualifier("invoice") IdGenerator invoices) {
-        return MyBatisPlusIds.using(others).with(InvoiceRow.class, invoices);
+        return MyBatisPlusIds.using(others).with(InvoiceRow.class, invoices).with(VoucherRow.class, invoices);
     }
 
     @SuppressWarnings("IdentifierName") // Flyway reads the version from the name
@@ -61,6 +61,8 @@ class Accounting {
                 statement.execute("CREATE TABLE invoice (id BIGINT PRIMARY KEY)");
                 statement.execute("INSERT INTO invoice VALUES (9500)");
                 statement.execute("CREATE TABLE receipt (id BIGINT PRIMARY KEY)");
+                statement.execute("CREATE TABLE voucher (id VARCHAR(32) PRIMARY KEY)");
+                statement.execute("INSERT INTO voucher VALUES '', '999', '10000', 'x99999', '1742000000000000001'");
             }
         }
     }
@@ -109,6 +111,16 @@ class Accounting {
         @Nullable
         Integer id;
     }
+
+    @TableName("voucher")
+    static class VoucherRow {
+        @TableId
+        @Nullable
+        String id;
+    }
+
+    @Mapper
+    interface VoucherRows extends BaseMapper<VoucherRow> {}
 
     @Mapper
     interface InvoiceRows extends BaseMapper<InvoiceRow> {}

@@ -186,6 +186,12 @@ public final class SqlRangeGroup implements RangeAllocator, CounterSource {
 
     /** Internal: applications should not call this method. */
     @Override
+    public boolean lacksCounter(String tag) {
+        return counters(tag).size() < members.size();
+    }
+
+    /** Internal: applications should not call this method. */
+    @Override
     public int interleavedCounters() {
         return limit;
     }

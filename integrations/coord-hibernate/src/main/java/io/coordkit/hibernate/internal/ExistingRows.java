@@ -21,7 +21,7 @@ import org.hibernate.service.spi.SessionFactoryServiceRegistry;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the sequences of entities continue above the IDs in their tables. It reads these at startup, because a read in
+ * Makes new sequences of entities start above the IDs in their tables. It reads these at startup, because a read in
  * the first insert would start the snapshot of the caller's transaction. Hibernate finds it as a service.
  */
 public final class ExistingRows implements Integrator {
@@ -76,7 +76,7 @@ public final class ExistingRows implements Integrator {
                 String tableName = factory.getSqlStringGenerationContext().format(table.getQualifiedTableName());
                 String columnName =
                         column.getQuotedName(factory.getJdbcServices().getDialect());
-                UsedIds.skip(
+                UsedIds.skipIfNew(
                         id.ids,
                         () -> UsedIds.greatest(tableName, columnName, query -> {
                             Connection connection = database.obtainConnection();
