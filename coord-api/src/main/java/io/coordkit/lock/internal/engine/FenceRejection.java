@@ -23,7 +23,7 @@ public record FenceRejection(String fence, int era, Hold hold, long storedEra, l
     /** Is short, because the caller may have locked a row that the newer holder needs. */
     private static final Duration TIMEOUT = Duration.ofSeconds(5);
 
-    /** @param newer the stored {@link io.coordkit.lock.internal.FenceMark} */
+    /** Returns the rejection by {@code newer}, which is the stored {@link io.coordkit.lock.internal.FenceMark}. */
     public static FenceRejection byMark(String fence, int era, Hold hold, String newer) {
         String[] parts = newer.split(":", 2);
         return new FenceRejection(fence, era, hold, Long.parseLong(parts[0]), Long.parseLong(parts[1]));
