@@ -8,6 +8,7 @@ import io.coordkit.lock.Hold;
 import io.coordkit.spring.Locked.IfBusy;
 import java.lang.annotation.Retention;
 import java.lang.annotation.RetentionPolicy;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -46,6 +47,8 @@ class LockedNamesTest {
         }
     }
 
+    public record Order(List<String> skus) {}
+
     interface Saves<T> {
         String save(T sku, @Nullable Hold hold);
     }
@@ -69,6 +72,17 @@ class LockedNamesTest {
 
         @Locked("#{'key' + #p0}")
         public void joined(Object key) {}
+
+        @Locked("#{'sku:' + #order.skus}")
+        public void property(Order order) {}
+
+        @Locked("#{#order.skus.![toUpperCase()] + ':stock'}")
+        public void projection(Order order) {}
+
+        @Locked("#{'sku:' + #key.toString() + #suffix}")
+        public String composite(List<String> key, Object suffix, @Nullable Hold hold) {
+            return Objects.requireNonNull(hold).name();
+        }
 
         @Locked("#{#key.skuu}")
         public void misspelt(Object key) {}
@@ -120,7 +134,30 @@ class LockedNamesTest {
             assertThatThrownBy(() -> names.plain(key, null)).hasMessageContaining("toString");
         }
         assertThatThrownBy(() -> names.joined(new Key())).hasMessageContaining("toString");
-        names.joined(List.of("ann.Lee@abc.de"));
+        names.joined(Optional.of("ann.Lee@abc.de"));
+    }
+
+    @Test
+    void elementsThatWouldBecomeOneName_failTheCall() {
+        List<String> skus = List.of("book", "pen");
+        Iterable<String> iterable = () -> List.of("book", "pen").iterator(); // no collection
+        String remedy = "as in sku:#{#skus}";
+        for (Object key : List.of(
+                skus, List.of(), Map.of("pen", 1), skus.toArray(), new long[] {1}, iterable, Optional.of(skus))) {
+            assertThatThrownBy(() -> names.joined(key)).hasMessageContainingAll("joined", remedy);
+        }
+        assertThatThrownBy(() -> names.property(new Order(skus))).hasMessageContaining(remedy);
+        assertThatThrownBy(() -> names.projection(new Order(skus))).hasMessageContaining(remedy);
+        assertThatThrownBy(() -> names.plain(Optional.of(skus), null)).hasMessageContaining(remedy);
+        assertThatThrownBy(() -> names.plain(iterable, null)).hasMessageContaining(remedy);
+    }
+
+    @Test
+    void explicitTextsAndSingleKeys_stayOneName() {
+        List<String> key = List.of("book", "pen");
+        assertThat(names.composite(key, 7, null)).isEqualTo("sku:[book, pen]7");
+        assertThat(names.composite(key, Path.of("file"), null)).isEqualTo("sku:[book, pen]file");
+        assertThat(names.composite(key, new byte[] {1, 2}, null)).isEqualTo("sku:[book, pen]1,2");
     }
 
     @Test
@@ -148,11 +185,6 @@ class LockedNamesTest {
         public void sell() {}
     }
 
-    static class Joined {
-        @Locked("#{'sku:' + #skus}")
-        public void sell(List<String> skus) {}
-    }
-
     @IfFree(lock = "a")
     static class OnClass {}
 
@@ -162,7 +194,6 @@ class LockedNamesTest {
                         Misspelt.class, "no parameter #skuu",
                         Unresolved.class, "Set this property",
                         Twice.class, "only one lock",
-                        Joined.class, "as in sku:#{#skus}",
                         OnClass.class, "locks nothing")
                 .forEach((type, reason) -> assertThatThrownBy(() -> new LockedApplication(List.of(), type))
                         .rootCause()

@@ -37,6 +37,7 @@ import org.springframework.util.ObjectUtils;
 /** The name of the lock of a {@link Locked} method: text with SpEL expressions. Thread-safe. */
 final class LockNameTemplate {
     private static final ParameterNameDiscoverer NAMES = new DefaultParameterNameDiscoverer();
+    private static final JoinedElements CONVERTER = new JoinedElements();
     /** What {@link Object#toString} returns. The first group is the class, and the second one marks an array. */
     private static final Pattern HASH =
             Pattern.compile("(?:(?<![\\w.$])([\\w.$]++)|(\\[(?:[ZBCSIJFD]|L[\\w.$]++;)))@[0-9a-f]{1,8}");
@@ -80,12 +81,6 @@ final class LockNameTemplate {
                             : "Its parameters are " + List.of(names)));
         }
         for (int i = 0; i < node.getChildCount(); i++) {
-            if (node instanceof OpPlus && isCollection(node.getChild(i))) {
-                String collection = node.getChild(i).toStringAST();
-                throw new ConfigurationException(location + ": + joins the elements of " + collection + " to one name,"
-                        + " so none of them would be locked. Give the collection its own braces, as in sku:#{"
-                        + collection + "}. For one lock on a composite key, write " + collection + ".toString()");
-            }
             requireParameters(node.getChild(i));
         }
     }
@@ -155,8 +150,8 @@ final class LockNameTemplate {
     /**
      * Returns the names for a call with these arguments.
      *
-     * @throws IllegalArgumentException if a part is null, would differ from process to process, or is a second
-     *     collection
+     * @throws IllegalArgumentException if a part is null, would differ from process to process, joins elements to
+     *     one text, or is a second collection
      */
     Names of(Object target, @Nullable Object[] arguments, BeanFactory beans) {
         MethodBasedEvaluationContext context = context(target, arguments, beans);
@@ -205,6 +200,7 @@ final class LockNameTemplate {
     private MethodBasedEvaluationContext context(Object target, @Nullable Object[] arguments, BeanFactory beans) {
         MethodBasedEvaluationContext context = new MethodBasedEvaluationContext(target, method, arguments, NAMES);
         context.setBeanResolver(new BeanFactoryResolver(beans));
+        context.setTypeConverter(CONVERTER);
         return context;
     }
 
@@ -221,6 +217,9 @@ final class LockNameTemplate {
     private String text(Expression part, @Nullable Object value, @Nullable Object[] arguments) {
         if (value == null) {
             throw refused(part, "is null, so the lock has no name");
+        }
+        if (JoinedElements.hasElements(value)) {
+            throw refused(part, JoinedElements.REJECTION);
         }
         String shown = value.toString();
         if (part instanceof SpelExpression && shown.indexOf('@') >= 0) {
