@@ -69,7 +69,7 @@ public interface Hold extends AutoCloseable {
     /**
      * Runs {@code body} on the calling thread, and does not close this hold afterwards. If the lock is lost before the
      * body ends, the thread is interrupted. This method then throws a {@link LockLostException}, even if the body has
-     * returned a result.
+     * returned a result. A body that closes the client itself is not interrupted.
      *
      * @return the result of the body, if the lock was held all the time
      * @throws LockLostException if the lock was lost before the body ended. If the body also threw an exception,

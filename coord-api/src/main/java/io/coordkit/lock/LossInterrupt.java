@@ -1,5 +1,6 @@
 package io.coordkit.lock;
 
+import io.coordkit.lock.internal.engine.HoldMarks;
 import org.jspecify.annotations.Nullable;
 
 /** Interrupts the thread that created this object if its lock is lost before the thread calls {@link #end}. */
@@ -13,7 +14,12 @@ final class LossInterrupt {
         LossInterrupt interrupt = new LossInterrupt();
         Throwable thrown = null;
         try (Hold kept = hold.reenter()) { // the lock stays held if the body closes its hold
-            kept.onLost(interrupt::fire);
+            HoldMarks.usedByThisThread(kept);
+            kept.onLost(() -> {
+                if (!HoldMarks.itsThreadClosesTheClient(kept)) { // an interrupt would cut its shutdown short
+                    interrupt.fire();
+                }
+            });
             try {
                 return body.run(hold);
             } catch (Exception | Error e) {

@@ -133,6 +133,38 @@ class ClosingTest {
     }
 
     @Test
+    void aCallThatClosesItsClient_releasesItsLockAtOnce_andIsNotInterrupted() {
+        assertThatThrownBy(() -> client.mutex("a").withLease(LEASE).call(PATIENCE, hold -> {
+                    CompletableFuture<Boolean> told = new CompletableFuture<>();
+                    hold.onLost(() -> told.complete(true));
+                    client.close();
+                    told.join();
+                    assertThat(Thread.interrupted()).isFalse();
+                    assertThat(Kind.MUTEX.isFree(other)).isTrue();
+                    return true;
+                }))
+                .isInstanceOf(LockLostException.class)
+                .satisfies(lost -> assertThat(lost.getSuppressed()).isEmpty());
+    }
+
+    @Test
+    void aCallOnAnotherThread_keepsTheLockOfTheClosingThread() throws Exception {
+        Hold own = client.mutex("a").acquire(PATIENCE);
+        CompletableFuture<Boolean> working = new CompletableFuture<>();
+        CompletableFuture<Boolean> done = new CompletableFuture<>();
+        CompletableFuture<Void> job = LockContract.inThread(() -> own.call(hold -> {
+            working.complete(true);
+            return done.join();
+        }));
+        working.join();
+        Patiently.closeWithoutWaiting(client);
+        boolean free = Kind.MUTEX.isFree(other);
+        done.complete(true);
+        assertThat(free).isFalse();
+        assertThatThrownBy(job::join).hasRootCauseInstanceOf(LockLostException.class);
+    }
+
+    @Test
     void aReenteredHold_keepsTheLock_andItsLateReleaseSaysSo() throws Exception {
         Hold own = client.mutex("a").acquire(PATIENCE);
         Hold passedOn = own.reenter();

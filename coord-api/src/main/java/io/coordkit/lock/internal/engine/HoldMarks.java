@@ -1,13 +1,35 @@
 package io.coordkit.lock.internal.engine;
 
 import io.coordkit.lock.Hold;
+import java.util.List;
+import java.util.stream.Stream;
 
 /**
- * Tells the engine how a semaphore, a multi-lock or an election uses its holds. An application's own implementation of
+ * Tells the engine how {@code call}, a semaphore, a multi-lock or an election uses its holds. An application's own implementation of
  * {@link Hold} is left alone.
  */
 public final class HoldMarks {
     private HoldMarks() {}
+
+    /** A hold that consists of other holds. */
+    public interface Group {
+        List<Hold> parts();
+    }
+
+    /** Notes that the current thread runs the caller's code under this hold; see {@link LockHold#isIdle}. */
+    public static void usedByThisThread(Hold hold) {
+        partsOf(hold).forEach(LockHold::usedByThisThread);
+    }
+
+    /** Returns whether the thread to which this hold belongs has begun to close the client. */
+    public static boolean itsThreadClosesTheClient(Hold hold) {
+        return partsOf(hold).anyMatch(LockHold::itsThreadClosesTheClient);
+    }
+
+    private static Stream<LockHold> partsOf(Hold hold) {
+        List<Hold> parts = hold instanceof Group group ? group.parts() : List.of(hold);
+        return parts.stream().filter(LockHold.class::isInstance).map(LockHold.class::cast);
+    }
 
     /** Notes that a blocking call returns this hold to the current thread; see {@link LockHold#isIdle}. */
     public static void receivedByThisThread(Hold hold) {

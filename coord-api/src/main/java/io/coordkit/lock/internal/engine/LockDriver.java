@@ -52,6 +52,8 @@ final class LockDriver implements LockEffects {
     /** The last hold that a blocking call has returned. */
     private volatile @Nullable LockHold received;
 
+    private volatile @Nullable Thread closedBy;
+
     LockDriver(LockId id, LockEngine client, LockEntry entry) {
         this.id = id;
         this.client = client;
@@ -104,11 +106,15 @@ final class LockDriver implements LockEffects {
 
     /** Calls {@link LockState#shutDown}. An idle holder counts as stopped at once. Idempotent. */
     void shutDown(Thread closer) {
-        LockHold last = received;
+        closedBy = closer;
         update(now -> {
             now.shutDown();
-            now.stopIf(given -> last != null && last.isIdle(given, closer));
+            now.stopIf(given -> given.isIdle(closer));
         });
+    }
+
+    boolean isClosedBy(Thread thread) {
+        return thread.equals(closedBy);
     }
 
     /** Returns whether the process has begun to exit. */

@@ -28,7 +28,7 @@ final class LockHold implements Hold, AwaitedRelease {
     private final LockDriver lock;
     private final LockOwnership ownership;
     private final AtomicBoolean closed = new AtomicBoolean();
-    /** The thread to which a blocking call has returned this hold. */
+    /** The thread to which a blocking call has returned this hold, or that runs the caller's code under it. */
     private volatile @Nullable Thread thread;
 
     private volatile boolean boundToThread;
@@ -129,8 +129,18 @@ final class LockHold implements Hold, AwaitedRelease {
     }
 
     void receivedByThisThread() {
-        thread = Thread.currentThread();
+        usedByThisThread();
         lock.received(this);
+    }
+
+    void usedByThisThread() {
+        thread = Thread.currentThread();
+        ownership.belongsToAThread(this);
+    }
+
+    boolean itsThreadClosesTheClient() {
+        Thread own = thread;
+        return own != null && lock.isClosedBy(own);
     }
 
     /** Notes that only the receiving thread can close this hold, as with a reentrant lock. */
@@ -142,17 +152,10 @@ final class LockHold implements Hold, AwaitedRelease {
         return other.equals(thread);
     }
 
-    /**
-     * Returns whether this is the only open hold of that ownership, and its thread does not work under it: the thread
-     * closes the client, or has ended. Call this method within a transition.
-     */
-    boolean isIdle(LockOwnership given, Thread closer) {
+    /** Returns whether this hold is open, and its thread does not work under it: it closes the client, or has ended. */
+    boolean isIdle(Thread closer) {
         Thread own = thread;
-        return given == ownership
-                && !closed.get()
-                && ownership.openHolds() == 1
-                && own != null
-                && (own.equals(closer) || (boundToThread && !own.isAlive()));
+        return !closed.get() && own != null && (own.equals(closer) || (boundToThread && !own.isAlive()));
     }
 
     void guardsWork(boolean guards) {

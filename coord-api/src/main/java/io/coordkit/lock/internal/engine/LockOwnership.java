@@ -2,7 +2,9 @@ package io.coordkit.lock.internal.engine;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArraySet;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -16,6 +18,9 @@ final class LockOwnership {
     private final long since;
     private final List<Listener> onLost = new ArrayList<>(0);
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
+    /** The open holds that belong to a thread. */
+    private final Set<LockHold> withThread = new CopyOnWriteArraySet<>();
+
     private int openHolds = 1;
     private boolean handedOver;
     private volatile @Nullable String lossReason;
@@ -62,8 +67,13 @@ final class LockOwnership {
         return stopped;
     }
 
-    int openHolds() {
-        return openHolds;
+    void belongsToAThread(LockHold hold) {
+        withThread.add(hold);
+    }
+
+    /** Returns whether no thread works under any of the open holds; see {@link LockHold#isIdle}. */
+    boolean isIdle(Thread closer) {
+        return withThread.stream().filter(hold -> hold.isIdle(closer)).count() == openHolds;
     }
 
     /** Adds a hold. Returns false if the lock was lost, or if all its holds are closed. */
@@ -78,6 +88,7 @@ final class LockOwnership {
     /** Removes a hold and its {@code onLost} actions. Returns true if it was the last hold. */
     boolean leave(LockHold hold) {
         onLost.removeIf(listener -> listener.hold() == hold);
+        withThread.remove(hold);
         openHolds--;
         return openHolds == 0;
     }

@@ -3,6 +3,7 @@ package io.coordkit.spring.internal.locked;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.lock.internal.AwaitedRelease;
+import io.coordkit.lock.internal.engine.HoldMarks;
 import io.coordkit.spring.Locked;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -13,7 +14,7 @@ import java.util.concurrent.CompletableFuture;
  * The holds of a {@link Locked} call for a collection, as one hold that is lost with the first of them. The method itself only
  * sees the {@link MultiHold}. Thread-safe.
  */
-final class HoldGroup implements Hold, AwaitedRelease {
+final class HoldGroup implements Hold, AwaitedRelease, HoldMarks.Group {
     private final List<Hold> parts;
     private final MultiHold all;
 
@@ -26,6 +27,11 @@ final class HoldGroup implements Hold, AwaitedRelease {
     /** Returns one hold for each lock of a call, in the order of {@link LockedCall#keys}. */
     static List<Hold> partsOf(Hold hold) {
         return hold instanceof HoldGroup group ? group.parts : List.of(hold);
+    }
+
+    @Override
+    public List<Hold> parts() {
+        return parts;
     }
 
     MultiHold asMultiHold() {

@@ -2,6 +2,7 @@ package io.coordkit.spring.internal.locked;
 
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockLostException;
+import io.coordkit.lock.internal.engine.HoldMarks;
 import io.coordkit.spring.Locked;
 import io.coordkit.spring.internal.transaction.CallerTransaction;
 import java.util.Map;
@@ -57,6 +58,9 @@ final class ThreadHolds {
             afterwards.run();
             throw e;
         }
+        // Work that outlasts the method has a further hold, which belongs to no thread; see AsyncHold.
+        HoldMarks.usedByThisThread(given);
+        HoldMarks.usedByThisThread(run.hold);
         Map<LockKey, Hold> own = call.byKey(run.hold);
         own.forEach(holds::putIfAbsent);
         runs.add(run);
