@@ -104,11 +104,14 @@ import java.lang.annotation.Target;
  *       {@code cron:LOCK:BEAN.METHOD:TIME}. That lock stays taken until a minute after the next cron time, and for at
  *       most a day. If it is taken, the call ends as if its own lock were busy. A run that fails is not repeated.
  *   <li>A call that is late beyond the next cron time counts for that one.
+ *   <li>If the method also has a schedule without {@code cron}, a call that comes more than 100 ms before a cron time
+ *       counts for that schedule, and takes no second lock.
  *   <li>With {@code mode = READ}, the method runs on every instance.
  *   <li>If the store rejects the lease of the second lock, as Redlock does above its {@code max-ttl}, the watchdog
  *       renews that lock. It then ends with the application. The first rejection is logged as a warning.
- *   <li>While the store is unreachable, the call retries for up to a minute, and keeps its thread. It does not retry
- *       during the shutdown, or if the method's previous call has given up less than a minute ago.
+ *   <li>While the store is unreachable, the call retries, and keeps its thread. All jobs of the application context
+ *       share one minute of retries for one outage. After that minute, and during the shutdown, calls do not retry.
+ *       The outage is over when each job that failed has got an answer, or has not failed for ten minutes.
  * </ul>
  *
  * <h2>With a collection in the name</h2>
@@ -157,7 +160,9 @@ public @interface Locked {
      * <p>If an expression returns a collection, as in <code>sku:#{#skus}</code> or
      * <code>sku:#{#order.lines.![sku]}</code>, the method takes one lock for each element, and for a map one for each
      * key. The element takes the place of the expression, and so names the same lock as in a method that locks only
-     * this element. For one lock on a composite key, write <code>#{#key.toString()}</code>.
+     * this element. For one lock on a composite key, write <code>#{#key.toString()}</code>. A call fails if the
+     * elements would become one name in another way: through {@code +}, or inside an {@code Optional} or an
+     * {@code Iterable} that is no collection.
      */
     String value();
 

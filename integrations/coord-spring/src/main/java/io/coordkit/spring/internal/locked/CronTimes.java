@@ -21,13 +21,20 @@ final class CronTimes {
     /** The scheduler waits by a monotonic clock, so it calls early if the wall clock was set back meanwhile. */
     private static final Duration MOST_EARLY = Duration.ofMinutes(1);
 
+    /** The same for a method with an interval, where an earlier call is rather one of that interval. */
+    private static final Duration MOST_EARLY_WITH_INTERVAL = Duration.ofMillis(100);
+
     private final List<Cron> crons;
+    /** Whether the scheduler also calls at other times, as for a {@code fixedDelay} or a run at startup. */
+    private final boolean hasInterval;
 
     /** @throws IllegalArgumentException if an expression or a zone is malformed */
     CronTimes(Collection<Scheduled> schedules, StringValueResolver values, Instant now) {
         this.crons = schedules.stream()
                 .flatMap(schedule -> cron(schedule, values, now).stream())
                 .toList();
+        this.hasInterval = schedules.stream()
+                .anyMatch(schedule -> !StringUtils.hasLength(values.resolveStringValue(schedule.cron())));
     }
 
     private Optional<Cron> cron(Scheduled schedule, StringValueResolver values, Instant now) {
@@ -46,12 +53,32 @@ final class CronTimes {
 
     /** Notes a call by the scheduler, and returns its cron time. Empty if none is due. */
     synchronized Optional<Time> take(Instant now) {
-        Optional<Time> due = crons.stream()
-                .filter(cron -> cron.isDue(now))
-                .map(cron -> new Time(cron, cron.after(cron.last)).latest(now))
-                .max(Comparator.comparing(Time::instant));
-        due.ifPresent(time -> time.cron.last = time.instant);
+        if (hasInterval) {
+            Optional<Time> due = reached(now.plus(MOST_EARLY_WITH_INTERVAL));
+            // The real call may still follow an early one, and must then claim the same time.
+            due.filter(time -> !time.instant.isAfter(now)).ifPresent(Time::useUp);
+            return due;
+        }
+        Optional<Time> due = reached(now).or(() -> upcoming(now));
+        due.ifPresent(Time::useUp);
         return due;
+    }
+
+    /** Returns the last unused time up to this moment. */
+    private Optional<Time> reached(Instant moment) {
+        return crons.stream()
+                .map(cron -> new Time(cron, cron.after(cron.last)))
+                .filter(time -> !time.instant.isAfter(moment))
+                .map(time -> time.latest(moment))
+                .max(Comparator.comparing(Time::instant));
+    }
+
+    /** Returns the time for which a call is early. */
+    private Optional<Time> upcoming(Instant now) {
+        return crons.stream()
+                .filter(cron -> cron.isNear(now))
+                .map(cron -> new Time(cron, cron.after(cron.last)))
+                .min(Comparator.comparing(Time::instant));
     }
 
     /** One time of one cron expression. */
@@ -66,6 +93,10 @@ final class CronTimes {
 
         Instant instant() {
             return instant;
+        }
+
+        private void useUp() {
+            cron.last = instant;
         }
 
         /** A late call counts for the last time that has passed. Spring does not make up for the earlier ones either. */
@@ -104,7 +135,7 @@ final class CronTimes {
             return next == null ? Instant.MAX : next.toInstant();
         }
 
-        boolean isDue(Instant now) {
+        boolean isNear(Instant now) {
             Duration early = Duration.between(now, after(last));
             return early.compareTo(MOST_EARLY) < 0 && early.compareTo(Duration.between(last, now)) < 0;
         }

@@ -33,9 +33,6 @@ import org.jspecify.annotations.Nullable;
  * claim a time, find the lock taken by another method, and so keep all instances from running the job.
  */
 final class ScheduledJob {
-    /** Covers a failover by Sentinel's default of 30 s, and the time for which a new primary grants no locks. */
-    private static final Duration OUTAGE = Duration.ofMinutes(1);
-
     /** A failed request may have been granted. Its release is retried within this time, and the lock is busy until then. */
     private static final Duration OWN_RELEASE = Duration.ofSeconds(5);
 
@@ -49,15 +46,21 @@ final class ScheduledJob {
     private final CountDownLatch closing;
     private final InstantSource clock;
     private final LongSupplier ticker;
-    /** When the last call gave up, if the store has not answered since. */
-    private volatile @Nullable Long gaveUpAt;
+    private final RetryBudget budget;
 
     private volatile boolean storeRejectsLease;
 
     /** @param name the bean and its method, because several jobs may share a lock and a cron time */
-    ScheduledJob(String name, CronTimes times, CountDownLatch closing, InstantSource clock, LongSupplier ticker) {
+    ScheduledJob(
+            String name,
+            CronTimes times,
+            RetryBudget budget,
+            CountDownLatch closing,
+            InstantSource clock,
+            LongSupplier ticker) {
         this.name = name;
         this.times = times;
+        this.budget = budget;
         this.closing = closing;
         this.clock = clock;
         this.ticker = ticker;
@@ -123,22 +126,20 @@ final class ScheduledJob {
 
     private Hold retrying(Attempt attempt) throws InterruptedException {
         long start = ticker.getAsLong();
-        // In a long outage, a frequent job must not keep the scheduler's thread from all other jobs.
-        Long last = gaveUpAt;
-        boolean retries = last == null || start - last > OUTAGE.toNanos();
-        gaveUpAt = null;
         Long failedAt = null;
         while (true) {
             try {
-                return attempt.acquire();
+                Hold hold = attempt.acquire();
+                budget.answered(this);
+                return hold;
             } catch (LockUnreachableException e) {
                 failedAt = ticker.getAsLong();
-                if (e.kind() != Kind.UNREACHABLE || !retries || failedAt - start > OUTAGE.toNanos() || !pause()) {
-                    gaveUpAt = failedAt;
+                if (e.kind() != Kind.UNREACHABLE || !budget.failed(this, start, failedAt) || !pause()) {
                     throw e;
                 }
             } catch (LockTimeoutException busy) {
                 if (failedAt == null || ticker.getAsLong() - failedAt > OWN_RELEASE.toNanos() || !pause()) {
+                    budget.answered(this);
                     throw busy;
                 }
             }

@@ -48,6 +48,7 @@ final class SchedulerCalls implements BeanPostProcessor, ApplicationListener<Con
     private final InstantSource clock;
     private final LongSupplier ticker;
     private final CountDownLatch closing = new CountDownLatch(1);
+    private final RetryBudget budget = new RetryBudget();
 
     SchedulerCalls(
             LockedPostProcessor locked,
@@ -84,7 +85,7 @@ final class SchedulerCalls implements BeanPostProcessor, ApplicationListener<Con
             return;
         }
         ScheduledJob job = new ScheduledJob(
-                beanName + "." + written.getName(), cronTimes(method, schedules), closing, clock, ticker);
+                beanName + "." + written.getName(), cronTimes(method, schedules), budget, closing, clock, ticker);
         NameMatchMethodPointcutAdvisor advisor = new NameMatchMethodPointcutAdvisor((MethodInterceptor) invocation -> {
             ProxyMethodInvocation call = (ProxyMethodInvocation) invocation;
             if (STACK.walk(frames -> isSchedulers(call, frames))) {

@@ -110,6 +110,13 @@ class ScheduledJobTest {
             runs.names().add("mixed");
         }
 
+        @Scheduled(cron = DAILY, zone = "UTC")
+        @Scheduled(cron = "10 0 3 * * *", zone = "UTC")
+        @Locked("twice")
+        public void twice() {
+            runs.names().add("twice");
+        }
+
         @Async
         @Scheduled(cron = DAILY, zone = "UTC")
         @Locked("async")
@@ -236,7 +243,7 @@ class ScheduledJobTest {
     void eachCronTime_givesOneRun_alsoIfCallsAreEarlyOrLate(String job) {
         Instance first = new Instance();
         Instance second = new Instance();
-        first.fire(job, THREE.minusSeconds(3));
+        first.fire(job, THREE.minusMillis(job.equals("reactive") ? 50 : 3_000)); // that job also has an interval
         second.fire(job, THREE.plusSeconds(7_200));
         assertThat(runs.names()).containsExactly(job);
 
@@ -272,6 +279,37 @@ class ScheduledJobTest {
 
         assertThat(runs.names()).containsExactly("several", "several");
         assertThat(only.left("cron:several:jobs.several:" + THREE)).isGreaterThan(Duration.ofHours(23));
+    }
+
+    @Test
+    void startupRunShortlyBeforeACronTime_leavesThatTimeToItsCall() {
+        List<Instance> both = List.of(new Instance(), new Instance());
+        both.forEach(instance -> instance.fire("mixed", THREE.minusSeconds(5)));
+        assertThat(runs.names()).hasSize(2);
+
+        both.forEach(instance -> instance.fire("mixed", THREE));
+        assertThat(runs.names()).hasSize(3);
+    }
+
+    @Test
+    void callThatMayBeEarlyOrOfAnInterval_letsNoSecondCallRunForThatTime() {
+        Instance only = new Instance();
+        only.fire("mixed", THREE.minusMillis(1));
+        only.fire("mixed", THREE);
+
+        assertThat(runs.names()).containsExactly("mixed");
+    }
+
+    @Test
+    void cronsThatAreSecondsApart_eachClaimTheirOwnTime() {
+        List<Instance> both = List.of(new Instance(), new Instance());
+        both.forEach(instance -> instance.fire("twice", THREE));
+        both.forEach(instance -> instance.fire("twice", THREE.plusSeconds(10)));
+
+        assertThat(runs.names()).containsExactly("twice", "twice");
+        assertThat(both.get(0).acquired)
+                .filteredOn(lock -> lock.startsWith("cron:"))
+                .containsExactly("cron:twice:jobs.twice:" + THREE, "cron:twice:jobs.twice:" + THREE.plusSeconds(10));
     }
 
     @Test
@@ -367,6 +405,30 @@ class ScheduledJobTest {
         store.start();
         nextDay.get(1, TimeUnit.MINUTES);
         assertThat(runs.names()).containsExactly("mixed");
+    }
+
+    /** The clock stands still, so a call that retried would never end. */
+    @Test
+    void allJobs_shareTheRetriesOfOneOutage() throws Exception {
+        Instance only = new Instance();
+        CompletableFuture<Void> call = only.fireInOutage("bill", THREE);
+        only.now = THREE.plusSeconds(61);
+        assertThatThrownBy(() -> call.get(1, TimeUnit.MINUTES)).hasCauseInstanceOf(LockUnreachableException.class);
+        assertThatThrownBy(() -> only.fire("mixed", THREE.plusSeconds(62)))
+                .isInstanceOf(LockUnreachableException.class);
+        assertThatThrownBy(() -> only.fire("read", THREE.plusSeconds(300)))
+                .isInstanceOf(LockUnreachableException.class);
+    }
+
+    @Test
+    void outageAfterAnAnswer_hasItsOwnRetries() throws Exception {
+        Instance only = new Instance();
+        for (int second : List.of(0, 120)) {
+            CompletableFuture<Void> call = only.fireInOutage("mixed", THREE.plusSeconds(second));
+            store.start();
+            call.get(1, TimeUnit.MINUTES);
+        }
+        assertThat(runs.names()).containsExactly("mixed", "mixed");
     }
 
     @Test
