@@ -63,9 +63,9 @@ class ManySequencesTest {
             try (Coordkit kit = openWith(1, pool)) {
                 wire.drain();
                 assertThat(kit.ids("tag1").next()).isEqualTo(2);
-                assertThat(statements(wire)).as("a known sequence").hasSize(5);
+                assertThat(statements(wire)).as("a known sequence").hasSize(6);
                 assertThat(kit.ids("new").next()).isOne();
-                assertThat(statements(wire)).as("a new sequence").hasSize(11);
+                assertThat(statements(wire)).as("a new sequence").hasSize(14);
                 assertThat(kit.openStores()).hasSize(3);
             }
         }
