@@ -1,10 +1,10 @@
 package io.coordkit.sql;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.framework.JoiningSource;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.sql.ApplicationColumns;
 import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.JoinedHandle;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.lock.Hold;
@@ -122,7 +122,7 @@ public final class SqlFence {
                     "key must have one value for each of " + keyColumns + ", had " + key.size());
         }
         // A connection that has joined a step or a two-phase body only simulates auto-commit.
-        if (connection.getAutoCommit() && !connection.isWrapperFor(JoiningSource.Handle.class)) {
+        if (connection.getAutoCommit() && !connection.isWrapperFor(JoinedHandle.class)) {
             throw new IllegalStateException("The fence of table " + table + " was entered with auto-commit on, so it"
                     + " would protect no later statement. Call setAutoCommit(false) before enter, and commit after"
                     + " your writes");

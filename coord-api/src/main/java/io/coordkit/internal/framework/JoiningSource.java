@@ -1,5 +1,6 @@
 package io.coordkit.internal.framework;
 
+import io.coordkit.internal.sql.JoinedHandle;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Wrapper;
@@ -23,12 +24,6 @@ public interface JoiningSource extends DataSource {
     /** Returns a wrapper that rejects writes in any two-phase body that begins later. */
     Connection guarded(Connection connection);
 
-    /** A connection that has joined a transaction. */
-    interface Handle {
-        /** Prevents the commit of that transaction. */
-        void abort(Throwable cause);
-    }
-
     /** Returns the pool of a joining source, and any other source itself. */
     static DataSource poolOf(DataSource source) {
         return source instanceof JoiningSource joining ? joining.pool() : source;
@@ -40,8 +35,8 @@ public interface JoiningSource extends DataSource {
     }
 
     /** Returns the handle that the connection is or wraps. */
-    static Optional<Handle> handleBehind(Connection connection) {
-        return unwrap(connection, Handle.class);
+    static Optional<JoinedHandle> handleBehind(Connection connection) {
+        return unwrap(connection, JoinedHandle.class);
     }
 
     private static <T> Optional<T> unwrap(Wrapper wrapper, Class<T> type) {

@@ -1,6 +1,6 @@
 package io.coordkit.jdbc.internal.runner;
 
-import io.coordkit.internal.framework.JoiningSource;
+import io.coordkit.internal.sql.JoinedHandle;
 import io.coordkit.internal.sql.WatchedConnection;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -46,7 +46,7 @@ public final class JoinedConnections {
         return isAutoCommit ? WatchedConnection.atEachRun(proxy, handle::beforeStatement) : proxy;
     }
 
-    private final class Handle implements InvocationHandler, JoiningSource.Handle {
+    private final class Handle implements InvocationHandler, JoinedHandle {
         private boolean isAutoCommit;
         private boolean isReadOnly;
         private boolean isClosed;
@@ -65,8 +65,8 @@ public final class JoinedConnections {
                 case "toString" -> "A handle to " + shared;
                 case "isClosed" -> isClosed || shared.isClosed();
                 case "close", "abort" -> close();
-                case "isWrapperFor" -> first == JoiningSource.Handle.class || shared.isWrapperFor((Class<?>) first);
-                case "unwrap" -> first == JoiningSource.Handle.class ? this : shared.unwrap((Class<?>) first);
+                case "isWrapperFor" -> first == JoinedHandle.class || shared.isWrapperFor((Class<?>) first);
+                case "unwrap" -> first == JoinedHandle.class ? this : shared.unwrap((Class<?>) first);
                 default -> whileOpen(method, arguments);
             };
         }

@@ -1,0 +1,7 @@
+package io.coordkit.internal.sql;
+
+/** A connection that has joined a transaction. It only simulates auto-commit. */
+public interface JoinedHandle {
+    /** Prevents the commit of that transaction. */
+    void abort(Throwable cause);
+}
