@@ -1,6 +1,7 @@
 package io.coordkit.id.sql;
 
 import io.coordkit.id.IdUnavailableException;
+import io.coordkit.id.WorkerLeaseLostException;
 import io.coordkit.id.WorkerLeaseSource;
 import io.coordkit.id.snowflake.SnowflakeIds;
 import io.coordkit.id.snowflake.SnowflakeOptions;
@@ -32,7 +33,7 @@ final class SnowflakeWriter {
                 .withPatience(Duration.ofMinutes(1));
         AtomicLong left = new AtomicLong(count == 0 ? Long.MAX_VALUE : count);
         try (WorkerLeaseSource source = SqlWorkerLeases.connect(args[0], new Properties());
-                SnowflakeIds ids = SnowflakeIds.leased(args[1], source, options, CoordObserver.NONE)) {
+                SnowflakeIds ids = open(args[1], source, options)) {
             FileOutputStream out = new FileOutputStream(FileDescriptor.out);
             Thread[] threads = IntStream.range(0, Integer.parseInt(args[4]))
                     .mapToObj(i -> new Thread(() -> write(ids, left, batch, count == 0, out), "writer-" + i))
@@ -42,6 +43,17 @@ final class SnowflakeWriter {
             }
             for (Thread thread : threads) {
                 thread.join();
+            }
+        }
+    }
+
+    /** The tests' leases are so short that a starting process on a busy machine can lose its first one. */
+    private static SnowflakeIds open(String tag, WorkerLeaseSource source, SnowflakeOptions options) {
+        while (true) {
+            try {
+                return SnowflakeIds.leased(tag, source, options, CoordObserver.NONE);
+            } catch (WorkerLeaseLostException e) {
+                System.err.println("Leasing another worker ID: " + e.getMessage());
             }
         }
     }
