@@ -3,6 +3,7 @@ package io.coordkit.lock.zookeeper;
 import io.coordkit.testkit.lock.BaseLine;
 import io.coordkit.testkit.lock.Sockets;
 import io.coordkit.testkit.server.ZooKeeperServer;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Function;
@@ -16,6 +17,7 @@ import org.apache.curator.framework.CuratorFramework;
  */
 final class ZooKeeperResidue {
     private static final String LOCKS = "/coordkit/lock-v1";
+    private static final Pattern LEASE_END = Pattern.compile("-u(\\d+)_\\d+$");
     private static final Pattern RECEIVED = Pattern.compile("(?m)^zk_packets_received\\s+([0-9]+)$");
     private static final Pattern SESSION = Pattern.compile("sid=(0x[0-9a-f]+)");
 
@@ -26,7 +28,22 @@ final class ZooKeeperResidue {
         return BaseLine.ofThreads()
                 .andConnections(() -> ofEach(servers.get(), server -> Sockets.connectedTo(server.port())))
                 .andStore("sessions", () -> ofEach(servers.get(), ZooKeeperResidue::sessions))
-                .andStore("nodes", () -> nodes(admin.get()));
+                .andStore("nodes", () -> withoutEndedLeases(nodes(admin.get())));
+    }
+
+    /** A lock that a closed client has kept has a lease. Its node and its parent stay until the next request. */
+    private static List<String> withoutEndedLeases(List<String> nodes) {
+        List<String> ended =
+                nodes.stream().filter(ZooKeeperResidue::hasEndedLease).toList();
+        return nodes.stream()
+                .filter(node -> ended.stream().noneMatch(each -> each.equals(node) || each.startsWith(node + "/")))
+                .toList();
+    }
+
+    private static boolean hasEndedLease(String node) {
+        Matcher lease = LEASE_END.matcher(node);
+        return lease.find()
+                && Instant.ofEpochMilli(Long.parseLong(lease.group(1))).isBefore(Instant.now());
     }
 
     /** The number of packets that the server has received. */
