@@ -64,7 +64,7 @@ record EtcdLayout(String root) {
                 bytes(sidePrefix(name, access) + candidate),
                 bytes(root + "x/" + candidate),
                 grant(name),
-                bytes(prefix("g", name) + "entered"));
+                entered(name));
     }
 
     ByteSequence inbox(long lease) {
@@ -95,6 +95,15 @@ record EtcdLayout(String root) {
         return bytes(prefix("g", name) + "grant");
     }
 
+    ByteSequence entered(String name) {
+        return bytes(prefix("g", name) + "entered");
+    }
+
+    /** The prefix of {@link #grant} and {@link #entered} for all read-write locks. */
+    ByteSequence allGrants() {
+        return bytes(root + "g/");
+    }
+
     /** The prefix of the keys of all candidates for all mutexes. */
     ByteSequence allMutexes() {
         return bytes(root + "l/");
@@ -117,7 +126,7 @@ record EtcdLayout(String root) {
         return key.startsWith(allMutexes()) || key.startsWith(allShared());
     }
 
-    /** Returns the name of the lock from the key of a candidate. */
+    /** Returns the name of the lock from the key of a candidate or a grant. */
     String nameOf(ByteSequence key) {
         byte[] bytes = key.getBytes();
         int start = allMutexes().size();

@@ -18,7 +18,6 @@ import io.coordkit.lock.spi.ReadWriteBackend;
 import io.coordkit.lock.spi.ReadWriteBackend.Access;
 import io.coordkit.lock.spi.Renewal;
 import io.etcd.jetcd.Client;
-import io.etcd.jetcd.options.GetOption;
 import java.time.Duration;
 import java.time.InstantSource;
 import java.util.List;
@@ -113,14 +112,12 @@ final class EtcdLockBackend implements LockBackend {
             Client client, EtcdLayout layout, Runnable onClose, LongSupplier ticker, InstantSource wallClock) {
         return VersionConflict.explaining(() -> {
             EtcdLockBackend backend = new EtcdLockBackend(client, layout, onClose, ticker, wallClock);
-            GetOption count = GetOption.builder().withCountOnly(true).build();
+            EtcdLockCalls calls = new EtcdLockCalls(START_LIMIT);
+            EtcdOrphanGrants orphans =
+                    new EtcdOrphanGrants(calls, backend.transactions, new EtcdAdminTransactions(client.getKVClient()));
             try {
-                var unused = new EtcdLockCalls(START_LIMIT)
-                        .call(
-                                "first query",
-                                START_ATTEMPTS,
-                                () -> client.getKVClient().get(layout.allMutexes(), count))
-                        .join();
+                var unused = orphans.deleteFrom(calls.call("first query", START_ATTEMPTS, orphans::firstPage)
+                        .join());
             } catch (CompletionException e) {
                 throw e.getCause() instanceof RuntimeException cause ? cause : e;
             }

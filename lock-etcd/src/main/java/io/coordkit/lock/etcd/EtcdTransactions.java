@@ -237,10 +237,11 @@ final class EtcdTransactions {
      *
      * @param lastEntry the revision at which the last known candidate joined
      */
-    CompletableFuture<TxnResponse> deleteGrant(EtcdKeys.Shared keys, long lastEntry) {
+    CompletableFuture<TxnResponse> deleteGrant(String name, long lastEntry) {
+        ByteSequence entered = layout.entered(name);
         return kv.txn()
-                .If(changedAt(keys.entered(), lastEntry))
-                .Then(Op.delete(keys.grant(), DeleteOption.DEFAULT), Op.delete(keys.entered(), DeleteOption.DEFAULT))
+                .If(changedAt(entered, lastEntry))
+                .Then(Op.delete(layout.grant(name), DeleteOption.DEFAULT), Op.delete(entered, DeleteOption.DEFAULT))
                 .commit();
     }
 

@@ -25,8 +25,8 @@ import java.util.concurrent.CompletableFuture;
  * <p>The grant key must exist as long as an entry uses its revision, but not forever. So an entry that leaves and finds
  * the queue empty deletes the grant key in a second transaction. Between the two transactions, another entry may join
  * and use the grant. To make this visible, each entry that joins changes a further key, {@code entered}. The grant key
- * is deleted only if {@code entered} has not changed. If the process of the last entry dies, both keys stay until the
- * lock is used again.
+ * is deleted only if {@code entered} has not changed. If the last entry expires instead, {@link EtcdOrphanGrants}
+ * deletes both keys.
  */
 final class ReadWriteProtocol extends QueueProtocol {
     private final Access access;
@@ -131,7 +131,7 @@ final class ReadWriteProtocol extends QueueProtocol {
                                     .call(
                                             "clean-up",
                                             () -> etcd.deleteGrant(
-                                                    keys, lastEntry.get().getModRevision()))
+                                                    name, lastEntry.get().getModRevision()))
                             : CompletableFuture.completedFuture(reply);
                 });
     }

@@ -19,6 +19,7 @@ import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.EtcdServer;
 import io.coordkit.testkit.server.FreePort;
 import io.etcd.jetcd.Client;
+import io.etcd.jetcd.KeyValue;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.HashSet;
@@ -129,6 +130,35 @@ class EtcdLocksTest {
             }
         }
         assertThat(inspector.keys("ck/g/")).as("deleted by the last candidate").isEmpty();
+    }
+
+    @Test
+    void grantsOfExpiredHolders_areDeletedByTheNextClient() throws Exception {
+        try (LockClient living = connect(ofSeconds(60));
+                Hold reader = living.readWrite("in use").read().acquire(MAX_WAIT)) {
+            LockClient closed = connect(ofSeconds(50));
+            for (int i = 0; i < 110; i++) { // more than a page of keys
+                var unused = closed.readWrite("expired/" + i)
+                        .write()
+                        .acquireAsync(MAX_WAIT)
+                        .get();
+            }
+            Patiently.closeWithoutWaiting(closed);
+            inspector.entries("ck/s/").stream()
+                    .filter(entry -> !EtcdLayout.DEFAULT.nameOf(entry.getKey()).equals(reader.name()))
+                    .map(KeyValue::getLease)
+                    .distinct()
+                    .forEach(inspector::revoke);
+            assertThat(inspector.keys("ck/g/")).hasSize(222);
+
+            try (LockClient next = connect(ofSeconds(60))) {
+                Patiently.await("the clean-up", () -> inspector.keys("ck/g/").size() <= 2);
+                assertThat(inspector.keys("ck/g/")).containsExactly("ck/g/6/in use/entered", "ck/g/6/in use/grant");
+                try (Hold second = next.readWrite("in use").read().acquire(MAX_WAIT)) {
+                    assertThat(second.token()).isEqualTo(reader.token());
+                }
+            }
+        }
     }
 
     /** The grant key still names the first writer when the second one gets the lock. */

@@ -23,7 +23,12 @@ final class EtcdResidue {
         // Count connections last, because the inspector connects on its first call.
         return BaseLine.ofThreads()
                 .besidesThreads("FailsafeDelayScheduler") // from jetcd's library for retries
-                .andStore("keys", () -> inspector.get().keys("ck/"))
+                // A test may end with a hold that is left to expire. Its grant waits for the next client.
+                .andStore(
+                        "keys",
+                        () -> inspector.get().keys("ck/").stream()
+                                .filter(key -> !key.startsWith("ck/g/"))
+                                .toList())
                 .andStore(
                         "leases",
                         () -> inspector.get().leases().stream()
