@@ -21,6 +21,7 @@ final class ServerColumn {
      * Returns the expression for the present server's value of the column. Empty if the table's rows get no such value.
      *
      * @param further the other columns that the caller needs to handle a failover
+     * @throws io.coordkit.ConfigurationException if the table lacks a column
      */
     static Optional<String> expression(Statements sql, TableState table, String... further) throws SQLException {
         Optional<String> expression = sql.dialect().primaryExpression();
@@ -28,13 +29,8 @@ final class ServerColumn {
         if (expression.isEmpty() || sql.dialect().traits(sql).hasSeveralWriters()) {
             return Optional.empty();
         }
-        Optional<String> lack = Stream.concat(Stream.of(NAME), Stream.of(further))
-                .flatMap(column -> table.lack(column).stream())
-                .findFirst();
-        if (lack.isPresent()) {
-            log.warn("IDs can repeat after a failover that loses commits. {}", lack.get());
-            return Optional.empty();
-        }
+        Stream.concat(Stream.of(NAME), Stream.of(further))
+                .forEach(column -> table.require("Keeping IDs unique through a failover", column));
         try {
             sql.execute("SELECT " + expression.get());
             return expression;

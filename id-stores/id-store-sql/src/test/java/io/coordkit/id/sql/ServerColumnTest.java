@@ -1,7 +1,9 @@
 package io.coordkit.id.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.ConfigurationException;
 import io.coordkit.id.IdRange;
 import io.coordkit.id.RangeAllocator;
 import io.coordkit.id.WorkerLease;
@@ -97,7 +99,7 @@ class ServerColumnTest {
     }
 
     @Test
-    void releasedTables_workWithoutTheRightToAlter_andGetTheColumnsWithIt() {
+    void releasedTables_areRejectedWithoutTheRightToAlter_andGetTheColumnsWithIt() {
         SqlRangeAllocator.using(database).allocate("order");
         SqlWorkerLeases.using(database).acquire("order", 1, WINDOW).release(Instant.EPOCH);
         execute("ALTER TABLE id_generator DROP COLUMN coordkit_server, DROP COLUMN coordkit_step");
@@ -106,19 +108,23 @@ class ServerColumnTest {
         execute("GRANT SELECT, INSERT, UPDATE ON " + name + ".* TO " + name);
         DataSource restricted =
                 new UrlDataSource(url.replaceFirst("user=[^&]*(&password=[^&]*)?", "user=" + name + "&password=pw"));
-        RangeAllocator without = SqlRangeAllocator.using(restricted);
-        WorkerLeaseSource workersWithout = SqlWorkerLeases.using(restricted);
-        assertThat(without.allocate("order").from()).isEqualTo(1_001);
-        WorkerLease lease = workersWithout.acquire("order", 1, WINDOW);
+        assertThatThrownBy(() -> SqlRangeAllocator.using(restricted))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContaining("R__coordkit_id_sql_002.sql");
+        assertThatThrownBy(() -> SqlWorkerLeases.using(restricted))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContaining("R__coordkit_id_sql_002.sql");
         assertThat(columns()).isEmpty();
 
         RangeAllocator with = SqlRangeAllocator.using(database);
         WorkerLeaseSource workersWith = SqlWorkerLeases.using(database);
 
         assertThat(columns()).hasSize(3);
-        assertThat(with.allocate("order").from()).as("a row without a server").isEqualTo(2_001);
-        assertThat(without.allocate("order").from()).isEqualTo(3_001);
+        assertThat(with.allocate("order").from()).as("a row without a server").isEqualTo(1_001);
+        assertThat(SqlRangeAllocator.using(restricted).allocate("order").from()).isEqualTo(2_001);
+        execute("UPDATE id_generator SET max_id = max_id + 1000, version = version + 1"); // as release 8 allocates
         assertThat(with.allocate("order").from()).isEqualTo(4_001);
+        WorkerLease lease = SqlWorkerLeases.using(restricted).acquire("order", 1, WINDOW);
         lease.release(Instant.EPOCH);
         assertThat(workersWith.acquire("order", 1, WINDOW).window().from())
                 .isEqualTo(lease.window().from());

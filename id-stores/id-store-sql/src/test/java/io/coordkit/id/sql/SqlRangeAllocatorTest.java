@@ -154,11 +154,17 @@ class SqlRangeAllocatorTest {
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContaining("id_generator");
 
-        String script = "id_generator-" + database.name().toLowerCase(Locale.ROOT) + ".sql";
-        try (InputStream in = SqlRangeAllocator.class.getResourceAsStream(script)) {
+        String dialect = database.name().toLowerCase(Locale.ROOT);
+        try (InputStream in = SqlRangeAllocator.class.getResourceAsStream("id_generator-" + dialect + ".sql")) {
             assertThat(in).isNotNull();
             String ddl = new String(in.readAllBytes(), StandardCharsets.UTF_8);
             Jdbi.create(dataSource).useHandle(handle -> handle.execute(ddl));
+        }
+        if (database != Database.H2) {
+            assertThatThrownBy(() -> SqlRangeAllocator.using(dataSource, byHand))
+                    .isInstanceOf(ConfigurationException.class)
+                    .hasMessageContaining(dialect + "/R__coordkit_id_sql_002.sql");
+            SqlRangeAllocator.using(dataSource).close(); // adds the columns
         }
 
         assertThat(SqlRangeAllocator.using(dataSource, byHand).allocate("order").from())
