@@ -47,6 +47,8 @@ class AddressesTest {
                 "jdbc:mysql://db/shop?password=a%hush",
                 "jdbc:mysql://db/shop?password=a&hush!",
                 "jdbc:mysql://(host=db,password=a,hush)/shop",
+                "jdbc:mysql://(host=db,password=a@hush)/shop",
+                "jdbc:mysql://address=(host=db)(password=a@hush)/shop",
                 "jdbc:mariadb://app:hush@db/shop",
                 "jdbc:postgresql://db?password=hush",
                 "jdbc:postgresql://db/a/b?password=hush",

@@ -2,6 +2,7 @@ package io.coordkit.ctl.settings;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.config.internal.Utf8File;
+import io.coordkit.internal.logging.Addresses;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -104,9 +105,21 @@ record ConfigSources(List<ConfigSource> all, List<String> profiles) {
             throw new ConfigurationException(
                     placeholder(last).isPresent()
                             ? "The placeholders in " + key + " refer to each other in a circle"
-                            : key + " needs ${" + last + "}, which is not set. Set the variable "
-                                    + RelaxedKeys.variable(last) + " as in the application's environment");
+                            : notSet(key, text, last));
         }
+    }
+
+    private static String notSet(String key, String text, String name) {
+        String placeholder = "${" + name + "}";
+        String whole = "(?s)(.*[:/=@,])?" + Pattern.quote(placeholder) + "([:/@,?&;)].*)?";
+        boolean isNoSecret = SettingRow.isSecret(key)
+                ? text.strip().equals(placeholder)
+                : Addresses.masked(text).contains(placeholder) || text.matches(whole);
+        return isNoSecret || !text.contains(placeholder)
+                ? key + " needs " + placeholder + ", which is not set. Set the variable " + RelaxedKeys.variable(name)
+                        + " as in the application's environment"
+                : key + " has a placeholder that is not set. Its name is not shown, because it may be part of a"
+                        + " password. Set its variable, or write \\${ for the characters ${";
     }
 
     private Optional<String> placeholder(String name) {

@@ -10,9 +10,12 @@ import io.coordkit.internal.logging.Addresses;
 public record SettingRow(String key, String value, String origin) {
     /** Shows only the values of known keys, because a misspelt one may have a password. */
     static SettingRow masked(String key, String value, String origin) {
-        boolean isShown = !RelaxedKeys.lastWord(key).matches(".*(password|secret)")
-                && (key.startsWith("spring.") || RelaxedKeys.isKnown(key));
+        boolean isShown = !isSecret(key) && (key.startsWith("spring.") || RelaxedKeys.isKnown(key));
         boolean isAccount = RelaxedKeys.lastWord(key).matches(".*user(name)?"); // such as app@azure
         return new SettingRow(key, !isShown ? "***" : isAccount ? value : Addresses.masked(value), origin);
+    }
+
+    static boolean isSecret(String key) {
+        return RelaxedKeys.lastWord(key).matches(".*(password|secret)");
     }
 }

@@ -137,7 +137,10 @@ class ApplicationSettingsTest {
             spring.config.import=optional:/${DIR}/s3cret.yml    | Set the variable DIR
             spring.profiles.active=${STAGE}                     | Set the variable STAGE
             spring.profiles.active=@stage@                      | --profile
-            coordkit.locks.password=s3cret${MISSING}            | Set the variable MISSING
+            coordkit.locks.password=${MISSING}                  | Set the variable MISSING
+            coordkit.locks.password=a${s3cret}                  | may be part of a password
+            coordkit.locks.uri=redis://app:a${s3cret}b@cache    | may be part of a password
+            coordkit.locks.uri=redis://app:${MISSING}@cache     | Set the variable MISSING
             coordkit.locks.password=s3cret${coordkit.locks.password} | circle
             coordkit.locks.password=s3cret\\user               | Unicode escape
             """)
