@@ -86,8 +86,11 @@ final class RedisRenewals {
             return;
         }
         List<RedisRequest> portion = due.subList(from, Math.min(due.size(), from + MAX_PER_CALL));
-        var unused = reclaim(portion.stream().filter(released::contains).toList())
-                .thenRun(() -> SharedTimer.after(Duration.ZERO, () -> reclaimNext(due, from + MAX_PER_CALL)));
+        var unused = CompletableFuture.completedFuture(
+                        portion.stream().filter(released::contains).toList())
+                .thenCompose(this::reclaim) // a client library may throw
+                .whenComplete((done, failure) ->
+                        SharedTimer.after(Duration.ZERO, () -> reclaimNext(due, from + MAX_PER_CALL)));
     }
 
     private CompletableFuture<Void> reclaim(List<RedisRequest> due) {
