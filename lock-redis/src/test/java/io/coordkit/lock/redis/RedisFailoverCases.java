@@ -10,6 +10,7 @@ import io.coordkit.redis.RedisAccess;
 import io.coordkit.redis.internal.RedisAddress;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.TestSize;
+import io.coordkit.testkit.server.FreePort;
 import io.coordkit.testkit.server.RedisCluster;
 import io.coordkit.testkit.server.RedisEndpoint;
 import io.coordkit.testkit.server.RedisSentinels;
@@ -77,6 +78,27 @@ abstract class RedisFailoverCases {
 
             assertThat(fence.set("{a}", "after", hold)).isTrue();
             assertThat(next.command("GET", "{a}")).isEqualTo("after");
+        }
+    }
+
+    @Test
+    void callRightAfterAReconnectToTheOldPrimary_reachesTheNewOne() throws Exception {
+        try (RedisEndpoint redis = RedisEndpoint.start();
+                Application application = application(RedisAddress.parse(redis.uri()));
+                LockClient locks = Patiently.open(() -> RedisLocks.on(application.redis()));
+                Hold hold = locks.mutex("a").acquire(MAX_WAIT)) {
+            RedisFence fence = Patiently.open(() -> RedisFence.on(application.redis(), 1));
+            assertThat(fence.set("{a}", "before", hold)).isTrue();
+            RedisServer old = redis.primary();
+            redis.promoteReplica();
+            old.command("REPLICAOF", "127.0.0.1", Integer.toString(FreePort.find()));
+            // The lock client asks for the server's term, is rejected, reconnects, and is rejected again.
+            await("two refusals", () -> old.command("INFO", "errorstats").matches("(?s).*READONLY:count=(?!1\\b).*"));
+
+            redis.leadToReplica();
+
+            assertThat(fence.set("{a}", "after", hold)).isTrue();
+            assertThat(redis.primary().command("GET", "{a}")).isEqualTo("after");
         }
     }
 

@@ -5,6 +5,7 @@ import io.coordkit.redis.internal.DirectAccess;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.internal.RedisFailure;
 import io.coordkit.redis.internal.RedisInfo;
+import io.coordkit.redis.internal.ReplicaReconnects;
 import io.coordkit.redis.internal.ScanPosition;
 import io.coordkit.redis.internal.ScanStep;
 import io.lettuce.core.ScanArgs;
@@ -39,6 +40,7 @@ final class LettuceConnection implements RedisConnection {
     private final Runnable onClose;
     private final PendingCalls pending;
     private final ChannelSubscriptions subscriptions;
+    private final ReplicaReconnects reconnects;
 
     /** @param onClose runs when the connections are closed */
     LettuceConnection(LettuceTopology topology, Duration limit, Runnable onClose) {
@@ -47,6 +49,10 @@ final class LettuceConnection implements RedisConnection {
         this.onClose = onClose;
         this.pending = new PendingCalls(limit, topology.resources().eventExecutorGroup());
         this.subscriptions = new ChannelSubscriptions(topology, limit);
+        this.reconnects = new ReplicaReconnects(() -> {
+            topology.reachedReplica();
+            return CompletableFuture.completedStage(null);
+        });
     }
 
     /** Opens the connection. The result completes when it is open. Does not block. */
@@ -59,13 +65,12 @@ final class LettuceConnection implements RedisConnection {
             ScriptForm form, String script, List<String> keys, List<String> arguments) {
         Supplier<CompletableFuture<List<Object>>> call =
                 () -> topology.scripts().thenCompose(commands -> eval(commands, form, script, keys, arguments));
-        return call.get().exceptionallyCompose(failure -> {
-            if (!RedisFailure.isFromReplica(failure)) {
-                return failed(failure);
-            }
-            topology.reachedReplica();
-            return converting(call.get());
-        });
+        ReplicaReconnects.Reconnect reconnect = reconnects.next();
+        // A reconnect for another call also ends this one.
+        return call.get()
+                .exceptionallyCompose(failure -> RedisFailure.isFromReplica(failure) || reconnect.isDemanded()
+                        ? reconnect.demand().thenCompose(done -> converting(call.get()))
+                        : failed(failure));
     }
 
     CompletableFuture<List<Object>> eval(

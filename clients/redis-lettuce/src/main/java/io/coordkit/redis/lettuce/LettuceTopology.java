@@ -50,7 +50,7 @@ interface LettuceTopology {
      */
     void callFailed(Duration limit);
 
-    /** Called after a replica has rejected a call. Later calls use a connection that is not older than a moment. */
+    /** Called after a replica has rejected a call. Later calls use a new connection. */
     void reachedReplica();
 
     /**

@@ -17,12 +17,8 @@ import org.jspecify.annotations.Nullable;
 final class SingleServerTopology implements LettuceTopology {
     private static final Duration BETWEEN_CHECKS = Duration.ofSeconds(10);
 
-    /** The address may still lead to the replica, so not every rejected call opens new connections. */
-    private static final Duration BETWEEN_REPLACEMENTS = Duration.ofMillis(500);
-
     private final RedisClient client;
     private final @Nullable SentinelWatch sentinels;
-    private final Throttle replacements = new Throttle(BETWEEN_REPLACEMENTS, System::nanoTime);
     private final boolean singleServer;
     private final LazyConnection<StatefulRedisConnection<String, String>> calls;
     private final LazyConnection<StatefulRedisPubSubConnection<String, String>> subscriptions;
@@ -90,13 +86,10 @@ final class SingleServerTopology implements LettuceTopology {
                 : CompletableFuture.failedFuture(new IllegalStateException("the connection was replaced"));
     }
 
-    /** The address of a managed Redis leads to the new primary, but the old one keeps its connections. */
     @Override
     public void reachedReplica() {
-        if (replacements.tryPass()) {
-            calls.replace();
-            subscriptions.replace();
-        }
+        calls.replace();
+        subscriptions.replace();
     }
 
     @Override

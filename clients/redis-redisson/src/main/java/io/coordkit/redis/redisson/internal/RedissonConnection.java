@@ -6,6 +6,7 @@ import io.coordkit.redis.internal.DirectAccess;
 import io.coordkit.redis.internal.RedisConnection;
 import io.coordkit.redis.internal.RedisFailure;
 import io.coordkit.redis.internal.RedisInfo;
+import io.coordkit.redis.internal.ReplicaReconnects;
 import io.coordkit.redis.internal.ScanPosition;
 import io.coordkit.redis.internal.ScanStep;
 import java.util.ArrayList;
@@ -42,6 +43,7 @@ public final class RedissonConnection implements RedisConnection {
     private final RedissonClient redisson;
     private final boolean owned;
     private final RedissonReconnects reconnects;
+    private final ReplicaReconnects afterReplica;
     private final Optional<RedissonPipeline> pipeline;
     private final Executor scans = Threads.ofOpener().perTask("coordkit-redis-scan");
 
@@ -49,6 +51,7 @@ public final class RedissonConnection implements RedisConnection {
         this.redisson = redisson;
         this.owned = owned;
         this.reconnects = new RedissonReconnects(redisson);
+        this.afterReplica = new ReplicaReconnects(reconnects::leaveReplica);
         this.pipeline = RedissonPipeline.of(redisson);
     }
 
@@ -69,6 +72,7 @@ public final class RedissonConnection implements RedisConnection {
         if (form == ScriptForm.TEXT || pipeline.isEmpty()) {
             return evalInPool(form, script, keys, arguments);
         }
+        ReplicaReconnects.Reconnect reconnect = afterReplica.next();
         Optional<CompletionStage<List<Object>>> sent;
         try {
             sent = pipeline.get().send(script, keys, arguments);
@@ -83,7 +87,7 @@ public final class RedissonConnection implements RedisConnection {
                 return CompletableFuture.failedStage(RedissonFailure.converted(failure));
             }
             if (RedisFailure.isFromReplica(failure)) { // Redisson would retry some refusals for seconds, at that server
-                return reconnects.leaveReplica().thenCompose(left -> evalInPool(form, script, keys, arguments));
+                return reconnect.demand().thenCompose(left -> evalInPool(form, script, keys, arguments));
             }
             replaceIfSilent(failure);
             return evalInPool(form, script, keys, arguments);
@@ -101,9 +105,10 @@ public final class RedissonConnection implements RedisConnection {
             case DIGEST ->
                 scripts.evalShaAsync(RScript.Mode.READ_WRITE, script, RedissonVersion.LIST, keyObjects, values);
         };
+        ReplicaReconnects.Reconnect reconnect = afterReplica.next();
         return converting(call).exceptionallyCompose(failure -> {
             if (RedisFailure.isFromReplica(failure)) {
-                return reconnects.leaveReplica().thenCompose(left -> converting(call));
+                return reconnect.demand().thenCompose(left -> converting(call));
             }
             replaceIfSilent(failure);
             return CompletableFuture.failedStage(failure);

@@ -24,13 +24,9 @@ import org.redisson.connection.MasterSlaveEntry;
  * connects and restores the subscriptions, as after any lost connection. Thread-safe.
  */
 final class RedissonReconnects {
-    /** The address may still lead to the replica, so not every rejected call opens new connections. */
-    private static final Duration BETWEEN_RECONNECTS = Duration.ofMillis(500);
-
     private static final Duration ANSWER_LIMIT = Duration.ofSeconds(3);
 
     private final RedissonClient client;
-    private final Throttle reconnects = new Throttle(BETWEEN_RECONNECTS, System::nanoTime);
     private final Throttle checks = new Throttle(PING_LIMIT, System::nanoTime);
 
     RedissonReconnects(RedissonClient client) {
@@ -38,14 +34,13 @@ final class RedissonReconnects {
     }
 
     /**
-     * Leaves a server that has become a replica. The address of a managed Redis leads to the new primary, but the old
-     * one keeps its connections. Commands that are running may finish, because they may be the application's. With
-     * sentinels and in a cluster, Redisson finds the new primary by itself.
+     * Leaves a server that has become a replica. Commands that are running may finish, because they may be the
+     * application's. With sentinels and in a cluster, Redisson finds the new primary by itself.
      *
      * @return completes when the old connections are closed, or after a limit
      */
     CompletionStage<?> leaveReplica() {
-        if (client.getConfig().isSentinelConfig() || client.getConfig().isClusterConfig() || !reconnects.tryPass()) {
+        if (client.getConfig().isSentinelConfig() || client.getConfig().isClusterConfig()) {
             return CompletableFuture.completedStage(null);
         }
         CompletableFuture<Void> closed = CompletableFuture.allOf(
