@@ -103,7 +103,7 @@ public class GrpcOrders {
                 (step, line, none) -> step.handle().execute(move, line.count(), -line.count(), line.sku()));
         return Coordkit.on(database)
                 .serve(STOCK, steps)
-                .locking(STOCK, Duration.ofSeconds(2), line -> List.of("sku:" + line.sku())) // held around each try
+                .locking(STOCK, Duration.ofSeconds(2), line -> List.of("sku:" + line.sku())) // held around each step
                 .asks("shop", "grpc://localhost:" + SHOP_PORT, ACCESS) // if neither confirm nor cancel arrives
                 .useOwnServer()
                 .open();

@@ -91,21 +91,32 @@ public final class CoordkitSetup {
     }
 
     /**
-     * Makes each try of a participant run under {@linkplain Coordkit#locks locks}, such as one lock for each product of
-     * an order. A try gets all its locks or none. They are acquired before its database transaction, and released after
-     * it. The try gets a lock by {@code step.hold(name)}, for a fence. Confirm and cancel run without locks.
+     * Makes each try, confirm and cancel of a participant run under {@linkplain Coordkit#locks locks}, such as one lock
+     * for each product of an order. A step gets all its locks or none. They are acquired before its database transaction,
+     * and released after it. Only the try gets a lock by {@code step.hold(name)}, for a fence.
      *
-     * <p>If a lock stays busy, the try is refused with the business code {@code busy}. If the lock store does not
-     * answer, the coordinator retries the try. The locks open in {@link #open}, which also checks the arguments.
+     * <p>If a lock stays busy, the try is refused with the business code {@code busy}. A confirm or cancel waits as long
+     * as a try, but at least 3 s, and is then retried. If the lock store does not answer, the coordinator retries the
+     * call. The locks open in {@link #open}, which also checks the arguments.
      *
      * @param type the same object that you pass to {@code participant} or {@code serve}, together with {@code TccSteps}
      * @param wait how long a try waits for all its locks; zero to 366 days
-     * @param names returns the names of the locks for a request, or none. It may throw a
-     *     {@link io.coordkit.txn.RefusedException}
+     * @param names returns the names of the locks for a request, or none. It runs before each step. It may throw a
+     *     {@link io.coordkit.txn.RefusedException}, but not for a request that it has accepted before
      */
     public <Q> CoordkitSetup locking(
             ParticipantType<Q, ?> type, Duration wait, Function<? super Q, ? extends Collection<String>> names) {
-        unopened().addLocking(new DeclaredLocks<>(type, wait, names));
+        unopened().addLocking(new DeclaredLocks<>(type, wait, names, false));
+        return this;
+    }
+
+    /**
+     * As {@link #locking}, but confirms and cancels run without locks. That is right only if no holder of a lock
+     * overwrites what they change, for example because all writers only add and subtract in SQL.
+     */
+    public <Q> CoordkitSetup lockingTries(
+            ParticipantType<Q, ?> type, Duration wait, Function<? super Q, ? extends Collection<String>> names) {
+        unopened().addLocking(new DeclaredLocks<>(type, wait, names, true));
         return this;
     }
 

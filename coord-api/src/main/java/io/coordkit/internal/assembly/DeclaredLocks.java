@@ -9,9 +9,12 @@ import java.util.Objects;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
-/** The arguments of one call of {@code CoordkitSetup.locking}. */
+/** The arguments of one call of {@code CoordkitSetup.locking} or {@code lockingTries}. */
 public record DeclaredLocks<Q>(
-        ParticipantType<Q, ?> type, Duration maxWait, Function<? super Q, ? extends Collection<String>> names) {
+        ParticipantType<Q, ?> type,
+        Duration maxWait,
+        Function<? super Q, ? extends Collection<String>> names,
+        boolean onlyTries) {
     public DeclaredLocks {
         Objects.requireNonNull(maxWait, "wait");
         Objects.requireNonNull(names, "names");
@@ -30,11 +33,11 @@ public record DeclaredLocks<Q>(
         }
     }
 
-    /** Returns the participant with these locks around its tries. It must have passed {@link #check}. */
+    /** Returns the participant with these locks around its steps. It must have passed {@link #check}. */
     <R> ServiceDescription.Local<Q, R> around(ServiceDescription.Local<?, R> checked, LockClient client) {
         @SuppressWarnings("unchecked") // it has the same ParticipantType
         ServiceDescription.Local<Q, R> local = (ServiceDescription.Local<Q, R>) checked;
         return new ServiceDescription.Local<>(
-                local.type(), new LockedSteps<>(local.steps(), client, maxWait, names), local.provider());
+                local.type(), new LockedSteps<>(local.steps(), client, maxWait, names, onlyTries), local.provider());
     }
 }

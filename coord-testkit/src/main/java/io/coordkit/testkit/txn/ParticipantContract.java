@@ -35,8 +35,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * </ul>
  *
  * <p>Rules T35 and T37 are skipped unless the business code calls {@link #mustCommitEarly}. Rule T36 is skipped unless
- * the test overrides {@link #lock}. A skipped rule is reported with the reason. The rules for single calls and for
- * results are in superclasses.
+ * the test overrides {@link #lock}, and T95 unless it overrides {@link #openLockingParticipant}. A skipped rule is
+ * reported with the reason. The rules for single calls and for results are in superclasses.
  */
 @Tag("contract")
 @ExtendWith(Conformance.class)
@@ -163,6 +163,36 @@ public abstract class ParticipantContract extends ResultRules {
             unlock.run();
         }
         await("the locked reservation is completed", () -> isCompleted("locked"));
+    }
+
+    @Test
+    final void T95_confirmsAndCancelsWaitForTheLockOfTheirTry_unlessNothingIsReserved() throws Exception {
+        useLockingParticipant();
+        List<String> ended = List.of("confirmed", "cancelled", "swept");
+        for (String branch : ended) {
+            assertThat(call(gid, branch, TRY, 1, "payload")).isEqualTo(done());
+        }
+        Runnable release = holdLockOfSteps();
+        try {
+            send("confirmed", CONFIRM);
+            send("cancelled", CANCEL);
+            outcomes.put("swept", new InquiryReply.Cancel(1, "no"));
+            long asked = inquiries("swept");
+            assertThat(call(gid, "never-tried", CANCEL, 1, "payload")).isEqualTo(done());
+            await(
+                    "the participant has asked twice more",
+                    () -> inquiries("swept") >= asked + 2 || isCompleted("swept"));
+            assertThat(ended).noneMatch(this::isCompleted);
+        } finally {
+            release.run();
+        }
+        // The participant may have given up a call meanwhile.
+        outcomes.put("confirmed", new InquiryReply.Confirm(1));
+        outcomes.put("cancelled", new InquiryReply.Cancel(1, "no"));
+        await("all are completed", () -> ended.stream().allMatch(this::isCompleted));
+        assertEffects("confirmed", 1, 1, 0);
+        assertEffects("cancelled", 1, 0, 1);
+        assertEffects("swept", 1, 0, 1);
     }
 
     @Test

@@ -122,6 +122,23 @@ abstract class ParticipantFixture {
     }
 
     /**
+     * As {@link #openParticipant}, but all steps need one distributed lock, as with {@code locking}. A try waits for it
+     * for a minute.
+     */
+    protected BranchEndpoint openLockingParticipant(InquiryEndpoint inquiries) {
+        return abort("this participant takes no locks");
+    }
+
+    /**
+     * Acquires the lock of {@link #openLockingParticipant}, as other code of the application might do.
+     *
+     * @return a task that releases the lock
+     */
+    protected Runnable holdLockOfSteps() throws InterruptedException {
+        return abort("this participant takes no locks");
+    }
+
+    /**
      * Override this if the business code calls an external service. The rules about its transaction then do not apply.
      */
     protected boolean stepsRunInTransaction() {
@@ -139,6 +156,19 @@ abstract class ParticipantFixture {
     @BeforeEach
     final void open() {
         opened.add(openParticipant(this::answer));
+    }
+
+    /** Lets all further calls go to a participant with a lock. */
+    void useLockingParticipant() {
+        opened.add(0, openLockingParticipant(this::answer));
+        opened.remove(1).close();
+    }
+
+    /** Calls the participant, and does not wait for its answer. */
+    void send(String branch, Operation operation) {
+        Payload payload = Payload.of("payload".getBytes(StandardCharsets.UTF_8));
+        var unused =
+                opened.get(0).call(new BranchCall(gid, branch, "participant", operation, 1, origin, payload, "why"));
     }
 
     private CompletionStage<InquiryReply> answer(Inquiry inquiry) {

@@ -54,6 +54,7 @@ final class MemoryParticipant implements BranchEndpoint {
     private final CountDownLatch crowd = new CountDownLatch(1);
     private final InquiryEndpoint inquiries;
     private final SystemScheduler scheduler = new SystemScheduler("memory-participant");
+    private volatile boolean isLockBusy;
 
     MemoryParticipant(GuardFault fault, ParticipantFixture business, InquiryEndpoint inquiries) {
         this.fault = fault;
@@ -69,6 +70,23 @@ final class MemoryParticipant implements BranchEndpoint {
     Runnable lock(String gid, String branch) {
         locked.add(key(gid, branch));
         return () -> locked.remove(key(gid, branch));
+    }
+
+    Runnable holdLockOfSteps() {
+        isLockBusy = true;
+        return () -> isLockBusy = false;
+    }
+
+    private boolean lacksLock(BranchCall call) {
+        return isLockBusy
+                && switch (call.operation()) {
+                    case CONFIRM -> fault != GuardFault.T95_CONFIRMS_WITHOUT_THE_LOCK;
+                    case CANCEL ->
+                        last(call) == Operation.TRY
+                                ? fault != GuardFault.T95_CANCELS_WITHOUT_THE_LOCK
+                                : fault == GuardFault.T95_LOCKS_THE_EMPTY_CANCEL;
+                    default -> true;
+                };
     }
 
     private void inquireLater(BranchCall call) {
@@ -112,6 +130,9 @@ final class MemoryParticipant implements BranchEndpoint {
     }
 
     private void end(BranchCall call, Operation operation, long epoch) {
+        if (isLockBusy && fault != GuardFault.T95_SWEEPS_WITHOUT_THE_LOCK) {
+            return;
+        }
         TxnOrigin origin = new TxnOrigin("home", "coordinator/1", Math.max(epoch, call.epoch()), call.deadline());
         answer(new BranchCall(
                 call.gid(), call.branch(), call.participant(), operation, 1, origin, call.payload(), "told"));
@@ -119,6 +140,9 @@ final class MemoryParticipant implements BranchEndpoint {
 
     @Override
     public CompletionStage<BranchReply> call(BranchCall call) {
+        if (lacksLock(call)) {
+            return CompletableFuture.failedStage(new IllegalStateException("the lock is busy"));
+        }
         boolean crowded = inside.incrementAndGet() > CROWD;
         try {
             if (fault == GuardFault.T30_GIVES_UP_UNDER_CONTENTION && contended(call)) {

@@ -48,6 +48,16 @@ class ParticipantContractSelfTest {
         }
 
         @Override
+        protected BranchEndpoint openLockingParticipant(InquiryEndpoint inquiries) {
+            return openParticipant(inquiries);
+        }
+
+        @Override
+        protected Runnable holdLockOfSteps() {
+            return participant.holdLockOfSteps();
+        }
+
+        @Override
         protected Runnable lock(String gid, String branch) {
             return participant.lock(gid, branch);
         }

@@ -19,6 +19,8 @@ import io.coordkit.txn.tcc.TccSteps;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Function;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -56,6 +58,26 @@ class OneObjectLockingTest {
             }
             assertThat(db.effects()).containsExactly(token);
         }
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void aConfirm_namesItsLocks_unlessOnlyTriesAreLocked(boolean onlyTries) throws Exception {
+        List<String> named = new CopyOnWriteArrayList<>();
+        Function<String, List<String>> names = book -> {
+            named.add(book);
+            return List.of(book);
+        };
+        CoordkitSetup setup = Coordkit.on(db.pool).participant(STOCK, Bookshop.stock());
+        try (Coordkit kit = (onlyTries
+                        ? setup.lockingTries(STOCK, MAX_WAIT, names)
+                        : setup.locking(STOCK, MAX_WAIT, names))
+                .open()) {
+            order(kit, "order-1").orElseThrow();
+            kit.awaitIdle(MAX_WAIT);
+        }
+
+        assertThat(named).hasSize(onlyTries ? 1 : 2);
     }
 
     private static Outcome<String> order(Coordkit kit, String gid) throws InterruptedException {

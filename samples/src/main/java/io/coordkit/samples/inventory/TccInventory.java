@@ -46,7 +46,7 @@ record TccInventory(DataSource database, Reservations reservations, SqlFence fen
                 .set("coordkit.locks.require", "FENCED")
                 .set("coordkit.ids.reservation.type", "segment")
                 .serve(Participants.INVENTORY, steps(ids))
-                .locking(Participants.INVENTORY, lockWait, TccInventory::locks)
+                .lockingTries(Participants.INVENTORY, lockWait, TccInventory::locks)
                 // If neither confirm nor cancel arrives within 2 s, ask the order service for the outcome.
                 .set("coordkit.participants.reservation-ttl", "2s")
                 .set("coordkit.participants.logs.orders.url", "app:orders")
@@ -66,7 +66,7 @@ record TccInventory(DataSource database, Reservations reservations, SqlFence fen
 
     /**
      * Try, confirm and cancel. Each is one database transaction, and is idempotent.
-     * Confirm and cancel need no locks, because they change only what their own try has reserved.
+     * Confirm and cancel need no locks, because they only add and subtract what their own try has reserved.
      */
     TccListSteps<ReserveRequest, Void> steps(JournaledIds ids) {
         return TccSteps.of(

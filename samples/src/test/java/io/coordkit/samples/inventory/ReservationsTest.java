@@ -58,7 +58,7 @@ class ReservationsTest {
         try (LockClient locks = Locks.open("memory:" + UUID.randomUUID());
                 IdGenerator ids = SnowflakeIds.fixedWorker(Reservations.ID_TAG, 1);
                 GuardedParticipant inventory = GuardedParticipant.on(database, Participants.INVENTORY, steps(ids))
-                        .locking(locks, Duration.ofMinutes(1), TccInventory::locks)
+                        .lockingTries(locks, Duration.ofMinutes(1), TccInventory::locks)
                         .asksNobody()
                         .open();
                 Handle confirm = stock.jdbi().open().begin()) {
@@ -98,7 +98,7 @@ class ReservationsTest {
                     real::onCancel,
                     real::onConfirmList);
             try (GuardedParticipant inventory = GuardedParticipant.on(database, Participants.INVENTORY, steps)
-                    .locking(locks, Duration.ofMinutes(1), TccInventory::locks)
+                    .lockingTries(locks, Duration.ofMinutes(1), TccInventory::locks)
                     .threads(1)
                     .asksNobody()
                     .open()) {

@@ -24,8 +24,8 @@ import io.coordkit.txn.coordinator.internal.NonBlockingInquiries;
 import io.coordkit.txn.core.internal.participant.CallContext;
 import io.coordkit.txn.core.internal.participant.ParticipantEntry;
 import io.coordkit.txn.core.internal.participant.ParticipantWorkers;
-import io.coordkit.txn.core.internal.participant.TryLockOptions;
-import io.coordkit.txn.core.internal.participant.TryLocks;
+import io.coordkit.txn.core.internal.participant.StepLockOptions;
+import io.coordkit.txn.core.internal.participant.StepLocks;
 import io.coordkit.txn.core.internal.participant.UndoableStep;
 import io.coordkit.txn.internal.ClosingException;
 import io.coordkit.txn.internal.TxnNames;
@@ -122,7 +122,7 @@ public final class XaParticipant<P> implements BranchEndpoint, WorkGate.Owner {
     private final InDoubtScan scan;
     private final Purge guardPurge;
     private final BackgroundLoop purges;
-    private final @Nullable TryLocks locks;
+    private final @Nullable StepLocks locks;
 
     /**
      * The business code of a participant, which runs once for each branch. If it throws an exception, everything that
@@ -172,7 +172,7 @@ public final class XaParticipant<P> implements BranchEndpoint, WorkGate.Owner {
                 threePhase == null ? List.of(guardPurge) : List.of(guardPurge, threePhase.purge(retention)));
         this.locks = parts.locking == null
                 ? null
-                : new TryLocks(parts.locking, Threads.ofOpener(), parts.database.maxConnections(), scheduler::nanoTime);
+                : new StepLocks(parts.locking, Threads.ofOpener(), parts.database::maxConnections, scheduler::nanoTime);
     }
 
     /** The connections are the participant's own, so its work takes nothing from the application's budget. */
@@ -308,7 +308,7 @@ public final class XaParticipant<P> implements BranchEndpoint, WorkGate.Owner {
         private Optional<String> schema = Optional.empty();
         private HookRunner hook = HookRunner.NONE;
         private boolean readOnly;
-        private @Nullable TryLockOptions locking;
+        private @Nullable StepLockOptions locking;
 
         private Builder(XaDatabase database, XaStep.Work<P> work, PayloadReader<P> reader) {
             this.database = database;
@@ -422,7 +422,7 @@ public final class XaParticipant<P> implements BranchEndpoint, WorkGate.Owner {
          */
         public Builder<P> locking(
                 LockClient client, Duration wait, Function<? super P, ? extends Collection<String>> names) {
-            locking = new TryLockOptions(client, wait, call -> names.apply(ParticipantPreparation.read(reader, call)));
+            locking = new StepLockOptions(client, wait, call -> names.apply(ParticipantPreparation.read(reader, call)));
             return this;
         }
 

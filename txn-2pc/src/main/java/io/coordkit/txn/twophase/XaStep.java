@@ -2,7 +2,7 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.MultiHold;
-import io.coordkit.txn.core.internal.participant.TryLockOptions;
+import io.coordkit.txn.core.internal.participant.StepLockOptions;
 import io.coordkit.txn.spi.BranchCall;
 import java.sql.SQLException;
 import org.jdbi.v3.core.Handle;
@@ -53,6 +53,6 @@ public final class XaStep {
      * @throws IllegalStateException if the work holds no locks
      */
     public Hold hold(String name) {
-        return TryLockOptions.hold(call, holds, name);
+        return StepLockOptions.hold(call, holds, name);
     }
 }

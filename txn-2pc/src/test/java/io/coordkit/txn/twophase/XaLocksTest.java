@@ -28,7 +28,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** Locks around the work of a participant. {@code TryLocksTest} of txn-tcc has the cases that both kinds share. */
+/** Locks around the work of a participant. {@code StepLocksTest} of txn-tcc has the cases that both kinds share. */
 class XaLocksTest {
     private final TestShop shop = new TestShop(TestShop.Kind.H2);
     private final MemoryLocks store = MemoryLocks.create();

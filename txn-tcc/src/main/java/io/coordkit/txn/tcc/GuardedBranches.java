@@ -23,6 +23,7 @@ import io.coordkit.txn.tcc.internal.table.TccGuardColumns;
 import io.coordkit.txn.tcc.internal.table.TccGuardTable;
 import java.sql.SQLException;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Runs each call in one local transaction with its {@link TccGuard}, and retries it after a deadlock. Thread-safe. */
@@ -113,6 +114,22 @@ final class GuardedBranches implements ParticipantBranches {
         return retries.run(call, () -> calls.run(call, call.gid(), call.branch(), () -> carryOut(call, holds)));
     }
 
+    @Override
+    public Optional<TryReply> endWithoutLogic(BranchCall call) {
+        sweeper.rowAdded();
+        return calls.run(call, call.gid(), call.branch(), () -> {
+            try {
+                return plain.run(call.gid(), local -> guard.endsWithoutLogic(local, call))
+                        ? Optional.of(TryReply.of(new BranchReply.Done()))
+                        : Optional.empty();
+            } catch (RefusedException e) {
+                return Optional.of(TryReply.of(e.toReply()));
+            } catch (OtherBranchException e) {
+                return Optional.of(answerToOther(call, e));
+            }
+        });
+    }
+
     private TryReply carryOut(BranchCall call, @Nullable MultiHold holds) throws SQLException {
         Statements.Call<TryReply> transaction =
                 () -> runner.run(call.gid(), local -> guard.carryOut(local, call, holds));
@@ -124,17 +141,20 @@ final class GuardedBranches implements ParticipantBranches {
             return runner.executor()
                     .call(GuardedCalls.AFTER_CONTENTION, sql -> sql.inTransaction(() -> e.stop(sql, notes, call)));
         } catch (OtherBranchException e) {
-            return e.answer(
-                    call,
-                    () -> runner.executor()
-                            .call(GuardedCalls.AFTER_CONTENTION, sql -> reservations.makeDue(sql, call)));
+            return answerToOther(call, e);
         }
+    }
+
+    private TryReply answerToOther(BranchCall call, OtherBranchException other) {
+        return other.answer(
+                call,
+                () -> runner.executor().call(GuardedCalls.AFTER_CONTENTION, sql -> reservations.makeDue(sql, call)));
     }
 
     private TryReply inHook(BranchCall call, Statements.Call<TryReply> transaction) throws SQLException {
         // If the hook has kept the try from running, it would also keep the cancel from ever ending.
         if (call.operation() == Operation.CANCEL
-                && plain.run(call.gid(), local -> guard.cancelsWithoutLogic(local, call))) {
+                && plain.run(call.gid(), local -> guard.endsWithoutLogic(local, call))) {
             return TryReply.of(new BranchReply.Done());
         }
         return hook.run(

@@ -2,19 +2,16 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.concurrent.CancellableStages;
-import io.coordkit.lock.MultiHold;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.time.Scheduler;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.core.internal.participant.ParticipantEntry;
 import io.coordkit.txn.core.internal.participant.QueuedCall;
-import io.coordkit.txn.core.internal.participant.TryLocks;
 import io.coordkit.txn.internal.BranchAdmins;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
-import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
 import io.coordkit.txn.tcc.internal.admin.SqlBranchAdmin;
 import io.coordkit.txn.tcc.internal.table.StepCodecs;
@@ -60,15 +57,13 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
     private final ParticipantBranches branches;
     private final ParticipantEntry entry;
     private final Scheduler scheduler;
-    private final @Nullable TryLocks locks;
+    private final LockedCalls calls;
 
-    /** @param locks null if tries need no locks */
-    GuardedParticipant(
-            ParticipantBranches branches, ParticipantEntry entry, Scheduler scheduler, @Nullable TryLocks locks) {
+    GuardedParticipant(ParticipantBranches branches, ParticipantRuntime runtime) {
         this.branches = branches;
-        this.entry = entry;
-        this.scheduler = scheduler;
-        this.locks = locks;
+        this.entry = runtime.entry();
+        this.scheduler = runtime.scheduler();
+        this.calls = runtime.calls();
     }
 
     /**
@@ -124,16 +119,7 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
     }
 
     private CompletableFuture<TryReply> answer(BranchCall call) {
-        ParticipantEntry.Arrival arrival = entry.receive(call);
-        return locks == null || call.operation() != Operation.TRY
-                ? answer(arrival, call, null)
-                : locks.around(call, holds -> answer(arrival, call, holds));
-    }
-
-    private CompletableFuture<TryReply> answer(
-            ParticipantEntry.Arrival arrival, BranchCall call, @Nullable MultiHold holds) {
-        return arrival.submit(
-                QueuedCall.of(call), () -> branches.answer(call, holds), () -> branches.isOvertaken(call));
+        return calls.submit(branches, call, QueuedCall::of);
     }
 
     /** Returns false, because {@link #call} only passes the call to the participant's own threads. */
@@ -189,9 +175,7 @@ public final class GuardedParticipant implements BranchEndpoint, WorkGate.Owner,
     @Override
     public void close() {
         scheduler.close();
-        if (locks != null) {
-            locks.close();
-        }
+        calls.close();
         entry.close();
         branches.close();
     }

@@ -15,8 +15,8 @@ import io.coordkit.lock.LockClient;
 import io.coordkit.time.SystemScheduler;
 import io.coordkit.txn.core.internal.participant.ParticipantEntry;
 import io.coordkit.txn.core.internal.participant.ParticipantWorkers;
-import io.coordkit.txn.core.internal.participant.TryLockOptions;
-import io.coordkit.txn.core.internal.participant.TryLocks;
+import io.coordkit.txn.core.internal.participant.StepLockOptions;
+import io.coordkit.txn.core.internal.participant.StepLocks;
 import io.coordkit.txn.internal.TxnNames;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.tcc.internal.table.StepCodecs;
@@ -55,7 +55,8 @@ public final class GuardedParticipantBuilder<P> {
     private Duration retention = ParticipantSetting.RETENTION.byDefault();
     private Optional<String> schema = Optional.empty();
     private boolean asksNobody;
-    private @Nullable TryLockOptions locking;
+    private @Nullable StepLockOptions locking;
+    private boolean locksEnds;
 
     GuardedParticipantBuilder(
             DataSource dataSource, String name, StepCodecs<P, ?> codecs, ParticipantBranches.Opener opener) {
@@ -149,34 +150,47 @@ public final class GuardedParticipantBuilder<P> {
     }
 
     /**
-     * Makes each try run under distributed locks, such as one lock for each product of an order. A try gets all its
-     * locks or none. They are acquired before the local transaction begins, and released after it has ended. The try
-     * gets them by {@link StepContext#hold}, and is rolled back if one is known to be lost at its end. Confirm and
-     * cancel run without locks.
+     * Makes each try, confirm and cancel run under distributed locks, such as one lock for each product of an order. A
+     * step gets all its locks or none. They are acquired before the local transaction begins, and released after it has
+     * ended. A step is rolled back if one of them is known to be lost at its end. Only the try gets them by
+     * {@link StepContext#hold}, for a fence.
      *
-     * <p>If a lock stays busy, the try is refused with the business code {@code busy}. If the store of the locks does
-     * not answer, the try fails, and the coordinator retries it.
+     * <p>If a lock stays busy, the try is refused with the business code {@code busy}. A confirm or cancel waits as long
+     * as a try, but at least 3 s. It then fails, and is retried. A cancel whose try has reserved nothing needs no locks.
+     * If the store of the locks does not answer, the call fails, and the coordinator retries it.
      *
      * <p>The answer to a successful try may be lost. The retried try then needs the locks again, and is refused if
      * they stay busy. The reservation of the first try is then cancelled. A retry needs no locks while the first try
      * is still running.
      *
-     * <p>For each of the participant's {@link #threads}, four tries can wait for locks. Further tries wait in a queue
-     * first. Tries that still wait when the participant is closed fail.
+     * <p>For each of the participant's {@link #threads}, four calls can wait for locks. Further calls wait in a queue
+     * first. Calls that still wait when the participant is closed fail.
      *
      * @param client the caller closes it, after the participant
      * @param wait how long a try waits for all its locks; zero to 366 days
-     * @param names returns the names of the locks for a request, or none. It may throw a
-     *     {@link io.coordkit.txn.RefusedException}
+     * @param names returns the names of the locks for a request, or none. It runs before each step. It may throw a
+     *     {@link io.coordkit.txn.RefusedException}, but not for a request that it has accepted before
      * @throws ConfigurationException if the participant calls an external service
      */
     public GuardedParticipantBuilder<P> locking(
+            LockClient client, Duration wait, Function<? super P, ? extends Collection<String>> names) {
+        lockingTries(client, wait, names);
+        locksEnds = true;
+        return this;
+    }
+
+    /**
+     * As {@link #locking}, but confirms and cancels run without locks. That is right only if no holder of a lock
+     * overwrites what they change, for example because all writers only add and subtract in SQL.
+     */
+    public GuardedParticipantBuilder<P> lockingTries(
             LockClient client, Duration wait, Function<? super P, ? extends Collection<String>> names) {
         if (!opener.allowsLocks()) {
             throw new ConfigurationException("Participant '" + name + "' calls an outside service, so it cannot use"
                     + " locking(...): a lock does not stop a late call. Take the locks in another participant");
         }
-        locking = new TryLockOptions(client, wait, call -> names.apply(codecs.request(call)));
+        locking = new StepLockOptions(client, wait, call -> names.apply(codecs.request(call)));
+        locksEnds = false;
         return this;
     }
 
@@ -210,18 +224,23 @@ public final class GuardedParticipantBuilder<P> {
                 opener.runsInTransaction());
         ParticipantEntry entry = new ParticipantEntry(name, dataSource, workers);
         SystemScheduler scheduler = new SystemScheduler("coordkit-participant-timer");
+        StepLocks locks = locking == null
+                ? null
+                : new StepLocks(locking, client.threads(), () -> limit.get().usual(), scheduler::nanoTime);
+        ParticipantRuntime runtime = new ParticipantRuntime(
+                name,
+                client,
+                context.service().stores,
+                schema,
+                ttl,
+                retention,
+                Map.copyOf(homes),
+                entry,
+                new LockedCalls(entry, locks, locksEnds),
+                scheduler);
         ParticipantBranches branches;
         try {
-            branches = opener.open(new ParticipantRuntime(
-                    name,
-                    client,
-                    context.service().stores,
-                    schema,
-                    ttl,
-                    retention,
-                    Map.copyOf(homes),
-                    entry,
-                    scheduler));
+            branches = opener.open(runtime);
         } catch (Throwable e) {
             scheduler.close();
             entry.close();
@@ -231,9 +250,6 @@ public final class GuardedParticipantBuilder<P> {
                 "Participant '{}' uses up to {} connections at the same time",
                 name,
                 limit.get().usual());
-        TryLocks tryLocks = locking == null
-                ? null
-                : new TryLocks(locking, client.threads(), limit.get().usual(), scheduler::nanoTime);
-        return new GuardedParticipant(branches, entry, scheduler, tryLocks);
+        return new GuardedParticipant(branches, runtime);
     }
 }

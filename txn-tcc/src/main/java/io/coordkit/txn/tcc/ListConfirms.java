@@ -37,6 +37,7 @@ final class ListConfirms implements SharedConfirms {
     private final UserCodeRunner runner;
     private final TccGuard<?, ?> guard;
     private final GuardedCalls singleCalls;
+    private final LockedCalls locked;
     private final BranchTurns turns;
     private final StatementSetting shortWait;
     private final AtomicBoolean hasSeenHook = new AtomicBoolean();
@@ -55,6 +56,7 @@ final class ListConfirms implements SharedConfirms {
         this.runner = runner;
         this.guard = guard;
         this.singleCalls = singleCalls;
+        this.locked = runtime.calls();
         this.turns = turns;
         this.shortWait = layout.dialect().limitLockWait(LOCK_WAIT);
     }
@@ -82,6 +84,7 @@ final class ListConfirms implements SharedConfirms {
                     if (!guard.confirmAll(local, name, calls)) {
                         throw new UnusualBranch();
                     }
+                    local.last(() -> locked.checkLocks(calls));
                     return true;
                 }
 

@@ -5,6 +5,7 @@ import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.TryReply;
 import java.util.List;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out the calls to one participant, and knows its open reservations. Thread-safe. */
@@ -13,11 +14,16 @@ interface ParticipantBranches extends AutoCloseable {
     /**
      * Carries out the call on this thread.
      *
-     * @param holds the locks around a try; null if there are none
+     * @param holds the locks around the step; null if there are none
      * @return the vote. For a try that has succeeded, also its stored result
      * @throws io.coordkit.txn.TxnException if the call has failed, and must be retried
      */
     TryReply answer(BranchCall call, @Nullable MultiHold holds);
+
+    /** As {@link #answer}, for a confirm or cancel that needs no business logic. Empty if it needs that. */
+    default Optional<TryReply> endWithoutLogic(BranchCall call) {
+        return Optional.empty();
+    }
 
     /**
      * Whether the retries of this running call must no longer wait for it; see {@code InFlightExternalCalls}. May
@@ -49,7 +55,7 @@ interface ParticipantBranches extends AutoCloseable {
             return true;
         }
 
-        /** Whether every try can run under locks. */
+        /** Whether every step can run under locks. */
         default boolean allowsLocks() {
             return runsInTransaction();
         }

@@ -24,4 +24,5 @@ record ParticipantRuntime(
         Duration retention,
         Map<String, InquiryEndpoint> homes,
         ParticipantEntry entry,
+        LockedCalls calls,
         Scheduler scheduler) {}

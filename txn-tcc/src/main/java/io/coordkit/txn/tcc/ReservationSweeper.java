@@ -11,7 +11,6 @@ import io.coordkit.jdbc.internal.background.BackgroundLoop;
 import io.coordkit.jdbc.internal.background.Purge;
 import io.coordkit.txn.coordinator.internal.AnswerText;
 import io.coordkit.txn.coordinator.internal.NonBlockingInquiries;
-import io.coordkit.txn.core.internal.participant.ParticipantEntry;
 import io.coordkit.txn.core.internal.participant.QueuedCall;
 import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.internal.NamedLogs;
@@ -120,7 +119,7 @@ final class ReservationSweeper {
                 runtime.stores().pollOf(runtime.client().source(), table.name()),
                 NonBlockingInquiries.of(runtime.homes(), runtime.scheduler()),
                 runtime.client().threads(),
-                call -> end(runtime.entry(), branches, call, traces),
+                call -> end(runtime.calls(), branches, call, traces),
                 runtime.ttl(),
                 // The retention counts from the deadline, and a branch may end that much earlier.
                 runtime.retention().plus(TxnProposal.MAX_TIMEOUT),
@@ -146,23 +145,18 @@ final class ReservationSweeper {
     }
 
     /** Confirms or cancels a reservation, as its log has decided. If this fails, the log is asked again later. */
-    private static void end(ParticipantEntry entry, ParticipantBranches branches, BranchCall call, StackTraces traces) {
-        var unused = entry.receive(call)
-                .submit(
-                        QueuedCall.afterInquiry(call),
-                        () -> branches.answer(call, null),
-                        () -> branches.isOvertaken(call))
-                .whenComplete((answer, failure) -> {
-                    if (failure != null) {
-                        logger.warn(
-                                "{} after an inquiry failed. The log is asked again later. Cause: {}",
-                                call,
-                                FailureText.of(failure),
-                                traces.ifDue(failure));
-                    } else if (answer.reply() instanceof BranchReply.Refused refused) {
-                        logger.info("{} after an inquiry was refused: {}", call, refused.reason());
-                    }
-                });
+    private static void end(LockedCalls calls, ParticipantBranches branches, BranchCall call, StackTraces traces) {
+        var unused = calls.submit(branches, call, QueuedCall::afterInquiry).whenComplete((answer, failure) -> {
+            if (failure != null) {
+                logger.warn(
+                        "{} after an inquiry failed. The log is asked again later. Cause: {}",
+                        call,
+                        FailureText.of(failure),
+                        traces.ifDue(failure));
+            } else if (answer.reply() instanceof BranchReply.Refused refused) {
+                logger.info("{} after an inquiry was refused: {}", call, refused.reason());
+            }
+        });
     }
 
     private static Duration clamp(Duration duration, Duration shortest, Duration longest) {

@@ -58,7 +58,10 @@ class SettingsTccProvider implements TccProvider, ParticipantProvider {
     private static <Q, R> GuardedParticipantBuilder<Q> builder(
             DataSource database, ParticipantType<Q, R> type, ParticipantSteps<Q, R> steps) {
         if (steps instanceof LockedSteps<Q, R> locked) {
-            return builder(database, type, locked.steps()).locking(locked.client(), locked.maxWait(), locked.names());
+            GuardedParticipantBuilder<Q> builder = builder(database, type, locked.steps());
+            return locked.onlyTries()
+                    ? builder.lockingTries(locked.client(), locked.maxWait(), locked.names())
+                    : builder.locking(locked.client(), locked.maxWait(), locked.names());
         }
         return steps instanceof GuaranteedSteps<Q, R> outside
                 ? GuardedParticipant.outside(database, type, outside.steps(), outside.guarantee())

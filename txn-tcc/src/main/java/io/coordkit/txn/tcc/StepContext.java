@@ -2,7 +2,7 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.MultiHold;
-import io.coordkit.txn.core.internal.participant.TryLockOptions;
+import io.coordkit.txn.core.internal.participant.StepLockOptions;
 import io.coordkit.txn.spi.BranchCall;
 import java.sql.Connection;
 import org.jdbi.v3.core.Handle;
@@ -54,9 +54,9 @@ public final class StepContext {
      * {@link io.coordkit.sql.SqlFence}, or use its token. Do not close it.
      *
      * @throws IllegalArgumentException if the try holds other locks, but not this one
-     * @throws IllegalStateException if the step holds no locks. A confirm or a cancel never does
+     * @throws IllegalStateException if the try holds no locks, and in a confirm or cancel. A fence is only for the try
      */
     public Hold hold(String name) {
-        return TryLockOptions.hold(call, holds, name);
+        return StepLockOptions.hold(call, holds, name);
     }
 }

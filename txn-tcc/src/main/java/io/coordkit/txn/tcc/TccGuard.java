@@ -12,6 +12,7 @@ import io.coordkit.txn.core.internal.participant.UndoableStep;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.BranchReply.Code;
+import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
 import io.coordkit.txn.tcc.StepHandles.Business;
 import io.coordkit.txn.tcc.internal.table.BranchKey;
@@ -107,7 +108,7 @@ final class TccGuard<Q, R> {
     /**
      * Carries out the call, unless it is refused.
      *
-     * @param holds the locks around a try; null if there are none
+     * @param holds the locks around the step; null if there are none
      * @throws RefusedException if the call is refused; the caller must roll back
      */
     TryReply carryOut(LocalTransaction local, BranchCall call, @Nullable MultiHold holds) throws SQLException {
@@ -117,6 +118,9 @@ final class TccGuard<Q, R> {
             case CONFIRM -> confirm(local, call);
             case CANCEL -> cancel(local, call);
             case CAN_COMMIT, PRE_COMMIT -> throw notThreePhase(call);
+        }
+        if (holds != null) {
+            local.last(holds::check);
         }
         return result.map(TryReply::done).orElseGet(() -> TryReply.of(new BranchReply.Done()));
     }
@@ -173,9 +177,6 @@ final class TccGuard<Q, R> {
         Optional<Payload> result = codecs.write(call, returned.orElse(null));
         if (result.isPresent()) {
             table.storeResult(local, call, result.get());
-        }
-        if (holds != null) {
-            local.last(holds::check);
         }
         return result;
     }
@@ -261,14 +262,23 @@ final class TccGuard<Q, R> {
         }
     }
 
-    /** Carries out a cancel that needs no business logic. Returns false, and leaves the branch open, for any other. */
-    boolean cancelsWithoutLogic(LocalTransaction local, BranchCall call) throws SQLException {
-        if (table.insert(local.sql(), call, TccGuardRow.State.CANCELLED)) {
+    /**
+     * Carries out a confirm or cancel that needs no business logic. Returns false, and leaves the branch open, for any
+     * other.
+     */
+    boolean endsWithoutLogic(LocalTransaction local, BranchCall call) throws SQLException {
+        boolean isCancel = call.operation() == Operation.CANCEL;
+        if (isCancel && table.insert(local.sql(), call, TccGuardRow.State.CANCELLED)) {
             return true;
         }
-        TccGuardRow row = table.existing(local.sql(), call);
+        TccGuardRow row = table.find(local.sql(), call).orElse(null);
+        if (row == null) {
+            table.requireDeleted(local.sql(), call);
+            return true;
+        }
         row.admit(call);
-        return row.state() != TccGuardRow.State.TRIED && !cancelAfterReading(local, call);
+        return row.state() != TccGuardRow.State.TRIED
+                && !(isCancel ? cancelAfterReading(local, call) : confirmAfterReading(local, call));
     }
 
     /** Returns whether the business logic must run. */

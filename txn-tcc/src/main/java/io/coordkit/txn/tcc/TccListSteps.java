@@ -16,7 +16,9 @@ import java.sql.SQLException;
  * <h2>When batches form, and if one fails</h2>
  *
  * <p>While one confirm runs, newly arriving confirms form a batch of up to 32. The batch starts when that confirm ends,
- * or has run for 20 ms. A confirm that arrives alone, or is a retry, is never batched.
+ * or has run for 20 ms. A confirm that arrives alone, or is a retry, is never batched. With
+ * {@link io.coordkit.CoordkitSetup#locking}, each confirm gets its locks before it joins a batch. So confirms that need the
+ * same lock never share one, unless you use {@code lockingTries}.
  *
  * <p>A batch of confirms belongs to several transactions. So it appears in no trace, and its log lines have no
  * {@code gid} in their MDC. If you have a tenant hook, Coordkit does not batch, because a batch could mix tenants.

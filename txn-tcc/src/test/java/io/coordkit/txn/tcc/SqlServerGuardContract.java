@@ -8,6 +8,8 @@ import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.internal.sql.TableState;
+import io.coordkit.lock.LockClient;
+import io.coordkit.lock.memory.MemoryLocks;
 import io.coordkit.testkit.server.SqlServer;
 import io.coordkit.testkit.txn.ParticipantContract;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -17,6 +19,7 @@ import io.coordkit.txn.tcc.internal.table.TccGuardColumns;
 import io.coordkit.txn.tcc.internal.table.TccGuardRow;
 import io.coordkit.txn.tcc.internal.table.TccGuardTable;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.jdbi.v3.core.Handle;
@@ -29,6 +32,7 @@ import org.junit.jupiter.api.Test;
 @SuppressWarnings("NullAway.Init") // startOn, before all tests
 abstract class SqlServerGuardContract extends ParticipantContract {
     private static HikariDataSource pool;
+    private static LockClient locks;
     /** The clause that makes a column of this database case-sensitive. */
     private static String binary;
 
@@ -56,6 +60,7 @@ abstract class SqlServerGuardContract extends ParticipantContract {
 
     private static void start(String url, String clause, String procedure) {
         binary = clause;
+        locks = MemoryLocks.create().connect();
         HikariConfig config = new HikariConfig();
         config.setJdbcUrl(url);
         config.setMaximumPoolSize(20);
@@ -65,6 +70,7 @@ abstract class SqlServerGuardContract extends ParticipantContract {
 
     @AfterAll
     static void stop() {
+        locks.close();
         pool.close();
     }
 
@@ -75,6 +81,20 @@ abstract class SqlServerGuardContract extends ParticipantContract {
                 .reservationTtl(Duration.ofSeconds(1))
                 .asks("home", inquiries)
                 .open();
+    }
+
+    @Override
+    protected BranchEndpoint openLockingParticipant(InquiryEndpoint inquiries) {
+        return business.withResults(pool, this::nextResult, this::receivedResult)
+                .locking(locks, Duration.ofMinutes(1), payload -> List.of("stock"))
+                .reservationTtl(Duration.ofMillis(200))
+                .asks("home", inquiries)
+                .open();
+    }
+
+    @Override
+    protected Runnable holdLockOfSteps() throws InterruptedException {
+        return locks.mutex("stock").acquire(Duration.ofMinutes(1))::close;
     }
 
     /** A purge that waited for the locked row would keep new tries from inserting their rows on MySQL and MariaDB. */

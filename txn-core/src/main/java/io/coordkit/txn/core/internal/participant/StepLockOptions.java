@@ -18,15 +18,21 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Which locks the tries of a participant need, and how long they wait for them. Immutable.
+ * Which locks the steps of a participant need, and how long they wait for them. Immutable.
  *
- * @param names returns the names of the locks of a try. It may throw a {@link RefusedException}
+ * @param names returns the names of the locks of a call. It may throw a {@link RefusedException}
  */
-public record TryLockOptions(LockClient client, Duration maxWait, Function<BranchCall, Collection<String>> names) {
+public record StepLockOptions(LockClient client, Duration maxWait, Function<BranchCall, Collection<String>> names) {
     private static final String BUSY = "busy";
     private static final Duration MAX_WAIT = Duration.ofDays(366);
 
-    public TryLockOptions {
+    /**
+     * A confirm or cancel cannot give up, so it waits at least this long before its attempt fails. The coordinator waits
+     * 5 s by default, and so learns the names of the busy locks.
+     */
+    private static final Duration MIN_END_WAIT = Duration.ofSeconds(3);
+
+    public StepLockOptions {
         if (maxWait.isNegative() || maxWait.compareTo(MAX_WAIT) > 0) {
             throw new IllegalArgumentException("wait must be between zero and 366 days, was " + maxWait);
         }
@@ -36,35 +42,39 @@ public record TryLockOptions(LockClient client, Duration maxWait, Function<Branc
     public static Hold hold(BranchCall call, @Nullable MultiHold holds, String name) {
         if (holds == null) {
             throw new IllegalStateException(call + " does not hold lock '" + LogText.excerpt(name)
-                    + "'. Only a try holds locks, and only those that locking(...) names");
+                    + "' for a fence. Only a try gets its locks, and only those that locking(...) names");
         }
         return holds.hold(name);
     }
 
     /**
-     * Acquires the locks of a try.
+     * Acquires the locks of a call.
      *
-     * @param queued how long the try has waited for a thread
+     * @param queued how long the call has waited for a thread
      * @throws RefusedException if a lock stays busy, or the request cannot be locked
      * @throws TxnException if the store of the locks does not answer
      */
     MultiHold acquire(BranchCall call, Collection<String> wanted, Duration queued) throws InterruptedException {
-
         MultiLock locks = locks(call, wanted);
+        boolean isTry = QueuedCall.isNewWork(call);
+        Duration wait = isTry || maxWait.compareTo(MIN_END_WAIT) > 0 ? maxWait : MIN_END_WAIT;
         try {
             Optional<MultiHold> holds =
-                    maxWait.isZero() || isOverdue(call, queued) ? locks.tryAcquire() : locks.tryAcquire(maxWait);
+                    wait.isZero() || (isTry && isOverdue(call, queued)) ? locks.tryAcquire() : locks.tryAcquire(wait);
             return holds.orElseThrow(() -> new RefusedException(
-                    BUSY,
-                    "busy: the locks " + locks.names() + " were not all free within " + maxWait.toMillis() + " ms"));
+                    BUSY, "busy: the locks " + locks.names() + " were not all free within " + wait.toMillis() + " ms"));
         } catch (LockException e) {
             throw new TxnException(call + " could not acquire its locks: " + e.getMessage(), e);
         }
     }
 
-    /** The refusal of a try that has waited too long behind other tries for locks. */
-    static BranchReply.Refused crowded() {
-        return new RefusedException(BUSY, "busy: too many tries wait for their locks").toReply();
+    /** The refusal of a call that has waited too long behind other calls for locks. */
+    static RefusedException crowded() {
+        return new RefusedException(BUSY, "busy: too many calls wait for their locks");
+    }
+
+    static boolean isBusy(RefusedException refusal) {
+        return refusal.toReply().businessCode().equals(BUSY);
     }
 
     /**

@@ -14,6 +14,7 @@ import io.coordkit.lock.memory.MemoryLocks;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Codec;
+import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
@@ -27,6 +28,7 @@ import java.time.Instant;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
@@ -39,10 +41,11 @@ import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** Locks around the tries of a participant. A request is a list of lock names, separated by commas. */
-class TryLocksTest {
+/** Locks around the steps of a participant. A request is a list of lock names, separated by commas. */
+class StepLocksTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final Duration FOR_EVER = Duration.ofHours(1);
     private static final ParticipantType<String, Void> STOCK = ParticipantType.of("stock", Codec.text());
@@ -57,6 +60,13 @@ class TryLocksTest {
     private final Deque<Runnable> closing = new ArrayDeque<>(List.of(other::close, pool::dispose));
     private final AtomicInteger requests = new AtomicInteger();
     private final List<StepContext> ends = new CopyOnWriteArrayList<>();
+    private volatile Runnable inEnd = () -> {};
+    private volatile Consumer<ConfirmList<String, Void>> inList = list -> {
+        throw new IllegalStateException("confirm them one by one");
+    };
+    private boolean onlyTries;
+    private volatile boolean refusesAll;
+    private int attempt = 1;
     private LockOptions options = LockOptions.DEFAULTS;
     private Instant deadline = Instant.now().plus(FOR_EVER);
 
@@ -76,20 +86,38 @@ class TryLocksTest {
                     action.accept(step);
                     return null;
                 },
-                (step, request, none) -> ends.add(step),
-                (step, request, none) -> ends.add(step));
-        GuardedParticipant stock = GuardedParticipant.on(pool, STOCK, steps)
-                .threads(1)
-                .locking(locks, wait, this::names)
+                (step, request, none) -> end(step),
+                (step, request, none) -> end(step),
+                list -> inList.accept(list));
+        GuardedParticipantBuilder<String> builder =
+                GuardedParticipant.on(pool, STOCK, steps).threads(1);
+        GuardedParticipant stock = (onlyTries
+                        ? builder.lockingTries(locks, wait, this::names)
+                        : builder.locking(locks, wait, this::names))
                 .asksNobody()
                 .open();
         closing.push(stock::close);
         return stock;
     }
 
+    private void end(StepContext step) {
+        inEnd.run();
+        ends.add(step);
+    }
+
+    private boolean isBusy(String name) {
+        try {
+            Optional<Hold> hold = other.mutex(name).tryAcquire();
+            hold.ifPresent(Hold::close);
+            return hold.isEmpty();
+        } catch (InterruptedException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
     private List<String> names(String request) {
         requests.incrementAndGet();
-        if (request.equals("refuse")) {
+        if (refusesAll || request.equals("refuse")) {
             throw new RefusedException("no-lines", "no lines");
         }
         return request.isEmpty() ? List.of() : List.of(request.split(",", -1));
@@ -99,7 +127,7 @@ class TryLocksTest {
             GuardedParticipant to, String gid, Operation operation, String request) {
         TxnOrigin origin = new TxnOrigin("home", "coordinator/1", 1, deadline);
         Payload payload = Payload.of(STOCK.request().write(request));
-        return to.call(new BranchCall(gid, "1", "stock", operation, 1, origin, payload, ""))
+        return to.call(new BranchCall(gid, "1", "stock", operation, attempt, origin, payload, ""))
                 .toCompletableFuture();
     }
 
@@ -216,7 +244,8 @@ class TryLocksTest {
     }
 
     @Test
-    void confirmAndCancel_needNoLocks_andPassWaitingTries() throws Exception {
+    void withLockingTries_confirmAndCancelNeedNoLocks_andPassWaitingTries() throws Exception {
+        onlyTries = true;
         GuardedParticipant stock = open(FOR_EVER, step -> {});
         assertThat(answer(send(stock, "yes", TRY, "a"))).isEqualTo(DONE);
         assertThat(answer(send(stock, "no", TRY, "a"))).isEqualTo(DONE);
@@ -235,6 +264,110 @@ class TryLocksTest {
         busy.close();
         assertThat(answer(waiting.get(0))).as("after its cancel").isInstanceOf(BranchReply.Refused.class);
         assertThat(answer(waiting.get(WAITERS))).isEqualTo(DONE);
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"CONFIRM", "CANCEL"})
+    void endWhoseLockStaysBusy_failsInsteadOfRefusing_andItsRetryRunsWithoutAFence(Operation end) throws Exception {
+        GuardedParticipant stock = open(Duration.ZERO, step -> {});
+        assertThat(answer(tryUntilAnswered(stock, "a"))).isEqualTo(DONE);
+        Hold busy = other.mutex("a").acquire(MAX_WAIT);
+
+        assertThatThrownBy(() -> answer(send(stock, "g", end, "a")))
+                .cause()
+                .isInstanceOf(ParticipantBusyException.class)
+                .hasMessageContaining("[a] were not all free within 3000 ms");
+        assertThat(ends).isEmpty();
+
+        busy.close();
+        attempt = 2;
+        assertThat(answer(send(stock, "g", end, "a"))).isEqualTo(DONE);
+        assertThatThrownBy(() -> ends.get(0).hold("a")).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void endsWithoutBusinessLogic_doNotWaitForABusyLock() throws Exception {
+        GuardedParticipant stock = open(FOR_EVER, step -> {});
+        answer(send(stock, "confirmed", TRY, "a"));
+        answer(send(stock, "confirmed", CONFIRM, "a"));
+        Hold busy = other.mutex("a").acquire(MAX_WAIT);
+        CompletableFuture<BranchReply> waiting = send(stock, "waits", TRY, "a");
+        answer(send(stock, "refused", TRY, "refuse"));
+
+        assertThat(answer(send(stock, "waits", CANCEL, "a"))).isEqualTo(DONE);
+        assertThat(answer(send(stock, "refused", CANCEL, "refuse"))).isEqualTo(DONE);
+        attempt = 2;
+        assertThat(answer(send(stock, "confirmed", CONFIRM, "a"))).isEqualTo(DONE);
+
+        busy.close();
+        assertThat(answer(waiting).toString()).contains("LATE_TRY");
+        assertThat(items()).containsExactly("confirmed");
+    }
+
+    @Test
+    void cancelOfARunningTry_followsItUnderTheLock() throws Exception {
+        CompletableFuture<Hold> running = new CompletableFuture<>();
+        CompletableFuture<Boolean> mayEnd = new CompletableFuture<>();
+        closing.push(() -> mayEnd.complete(true));
+        GuardedParticipant stock = open(MAX_WAIT, step -> {
+            running.complete(step.hold("a"));
+            mayEnd.join();
+        });
+        inEnd = () -> assertThat(isBusy("a")).isTrue();
+        CompletableFuture<BranchReply> begun = send(stock, "g", TRY, "a");
+        assertThat(running).succeedsWithin(MAX_WAIT);
+
+        CompletableFuture<BranchReply> cancel = send(stock, "g", CANCEL, "a");
+        mayEnd.complete(true);
+
+        assertThat(List.of(answer(begun), answer(cancel))).containsOnly(DONE);
+        assertThat(ends).hasSize(1);
+    }
+
+    @Test
+    void namesThatRefuseAfterTheTry_failTheConfirm() throws Exception {
+        GuardedParticipant stock = open(MAX_WAIT, step -> {});
+        answer(send(stock, "g", TRY, "a"));
+        refusesAll = true;
+
+        assertThatThrownBy(() -> answer(send(stock, "g", CONFIRM, "a")))
+                .hasMessageContaining("may refuse only before the try");
+        assertThat(ends).isEmpty();
+    }
+
+    @Test
+    void listOfConfirms_isRolledBackIfItLosesALock() {
+        Duration ttl = Duration.ofSeconds(1);
+        options = options.withTtl(ttl);
+        GuardedParticipant stock = open(MAX_WAIT, step -> {});
+        List<String> names = List.of("a", "b", "c");
+        AtomicInteger lists = new AtomicInteger();
+        inEnd = () -> pause(Duration.ofMillis(200)); // the other confirms gather meanwhile
+        inList = list -> {
+            list.handle().execute("INSERT INTO item VALUES ('list')");
+            store.forget(list.items().get(1).request());
+            pause(ttl.plusMillis(50));
+            lists.incrementAndGet();
+        };
+
+        Patiently.await("confirms have formed a list", MAX_WAIT, () -> {
+            String round = UUID.randomUUID().toString();
+            for (Operation operation : List.of(TRY, CONFIRM)) {
+                names.stream()
+                        .map(name -> send(stock, round + name, operation, name))
+                        .toList()
+                        .forEach(reply -> reply.exceptionally(failure -> DONE).join());
+            }
+            return lists.get() > 0;
+        });
+
+        assertThat(items()).doesNotContain("list");
+    }
+
+    private static void pause(Duration time) {
+        var unused = new CompletableFuture<Boolean>()
+                .completeOnTimeout(true, time.toMillis(), TimeUnit.MILLISECONDS)
+                .join();
     }
 
     private List<CompletableFuture<BranchReply>> tries(GuardedParticipant stock, int count) {
