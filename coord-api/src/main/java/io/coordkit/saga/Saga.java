@@ -36,9 +36,9 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>With a new version, open sagas continue with their old steps and classes. If you roll that deploy back, the sagas
  * of the new version are stuck until you redeploy it. With the same version, changed steps leave open sagas stuck, and
- * a changed class reads the stored values. <b>A renamed property is then read as null, 0 or false, usually without an
- * error.</b> To get an error, use a record with {@code @JsonProperty(required = true)}. For signals, see
- * {@code SagaSignal}.
+ * a changed class reads the stored values. If a primitive JSON property was renamed, the saga then needs attention.
+ * <b>Another renamed property is read as null.</b> To get an error, use a record with
+ * {@code @JsonProperty(required = true)}. For signals, see {@code SagaSignal}.
  *
  * <p>A client may retry its request for a saga of version 1 after you have deployed version 2. If the process has both
  * versions, {@code start} returns the old saga if the inputs are equal when read with the old class. With only version

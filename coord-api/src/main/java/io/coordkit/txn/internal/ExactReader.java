@@ -5,8 +5,9 @@ import java.io.IOException;
 import java.util.Optional;
 
 /**
- * A reader that can tell whether its type holds the value that was sent. Its {@link #read} does not check that, because
- * confirms, cancels and compensations must read whatever is stored. The messages of its exceptions never quote data.
+ * A reader that can tell whether its type holds the value that was sent. Its {@link #read} rejects only a
+ * {@link #renamedProperty}, and may round, because confirms, cancels and compensations must read stored values. The
+ * messages of its exceptions never quote data.
  */
 public interface ExactReader<T> extends PayloadReader<T> {
     /**
@@ -15,6 +16,11 @@ public interface ExactReader<T> extends PayloadReader<T> {
      * @throws IOException also if the value would change, for example from 19.99 to 19
      */
     T readExactly(byte[] bytes) throws IOException;
+
+    /** As {@link #readExactly}, but a {@link #renamedProperty} is read as 0 or false. Pass the object to no step. */
+    default T readForComparison(byte[] bytes) throws IOException {
+        return readExactly(bytes);
+    }
 
     /** Whether the type has every property that the bytes have. Reading ignores the others. */
     boolean hasAllProperties(byte[] bytes) throws IOException;

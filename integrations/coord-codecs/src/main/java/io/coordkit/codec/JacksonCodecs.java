@@ -21,7 +21,9 @@ import tools.jackson.databind.json.JsonMapper;
  *       when the codec is created. See {@code docs/reference/values.md}.
  *   <li>A receiver rejects a new try, action or message if it would have to round a number, such as 19.99 for a
  *       {@code long}. A direct call of {@link Codec#read} does round, so that stored values stay readable.
- *   <li>Unknown properties are ignored. Missing ones are null, zero or false.
+ *   <li>Unknown properties are ignored. Missing ones are null, zero or false. But reading throws an
+ *       {@code IOException} if a number or boolean would become zero or false while an unknown property has a value of
+ *       its JSON type. The property has then probably been renamed.
  *   <li>Reading throws an {@code IOException} for malformed JSON, empty input, {@code null}, and text after the value.
  *       Its message does not quote the data.
  *   <li>The name of a class is never read from data. Default typing, {@code Id.CLASS}, {@code Id.MINIMAL_CLASS} and

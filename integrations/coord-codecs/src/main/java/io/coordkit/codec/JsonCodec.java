@@ -128,6 +128,11 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T>, StrictReader {
 
     @Override
     public final T readExactly(byte[] bytes) throws IOException {
+        return unlessRenamed(UTF_8.read(bytes), readForComparison(bytes));
+    }
+
+    @Override
+    public final T readForComparison(byte[] bytes) throws IOException {
         String json = UTF_8.read(bytes);
         T value;
         try {
@@ -150,12 +155,13 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T>, StrictReader {
 
     @Override
     public final boolean hasAllProperties(byte[] bytes) throws IOException {
-        return JsonTokens.names(print(read(bytes), true)).containsAll(JsonTokens.names(UTF_8.read(bytes)));
+        return JsonTokens.names(print(read(UTF_8.read(bytes), false), true))
+                .containsAll(JsonTokens.names(UTF_8.read(bytes)));
     }
 
     @Override
     public final boolean hasSameProperties(byte[] bytes) throws IOException {
-        return JsonTokens.names(print(readExactly(bytes), true)).equals(JsonTokens.names(UTF_8.read(bytes)));
+        return JsonTokens.names(print(readForComparison(bytes), true)).equals(JsonTokens.names(UTF_8.read(bytes)));
     }
 
     @Override
@@ -164,13 +170,26 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T>, StrictReader {
     }
 
     private String meaning(byte[] bytes) throws IOException {
-        return SortedJson.of(JsonTokens.normalized(JsonTokens.withInstants(print(read(bytes), true))));
+        return SortedJson.of(
+                JsonTokens.normalized(JsonTokens.withInstants(print(read(UTF_8.read(bytes), false), true))));
     }
 
     @Override
     public final Optional<String> renamedProperty(byte[] bytes) throws IOException {
         String given = UTF_8.read(bytes);
-        T value = read(given, false);
+        return renamedProperty(given, read(given, false));
+    }
+
+    private T unlessRenamed(String json, T value) throws IOException {
+        Optional<String> renamed = renamedProperty(json, value);
+        if (renamed.isPresent()) {
+            throw unreadable("'" + renamed.get() + "' is missing beside an unknown property, and would be 0 or false."
+                    + " If it was renamed, add @JsonAlias. If it is optional, declare it as Long, Integer or Boolean");
+        }
+        return value;
+    }
+
+    private Optional<String> renamedProperty(String given, T value) {
         try {
             String written = SortedJson.of(print(value, true));
             if (written.equals(given)) {
@@ -208,7 +227,7 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T>, StrictReader {
         String json = UTF_8.read(bytes);
         T value = read(json, false);
         keptOffsets.check(typeName, json, value);
-        return value;
+        return unlessRenamed(json, value);
     }
 
     private T read(String json, boolean isExact) throws IOException {

@@ -34,7 +34,7 @@ record StrictJson(Set<String> declared, Set<String> computed, boolean comparesVa
             throw new IOException(
                     "The JSON is malformed, has a property twice, or has text after its end: " + codec.reason(e));
         }
-        Object value = codec.readExactly(bytes);
+        Object value = codec.readForComparison(bytes); // the difference names a misspelt property better
         String written = SortedJson.of(codec.print(value, true));
         boolean isStable = written.equals(SortedJson.of(codec.print(value, true)));
         Optional<String> fault = new StrictJson(codec.declaredNames(), computedNames(codec), isStable)

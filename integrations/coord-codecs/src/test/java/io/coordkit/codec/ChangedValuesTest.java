@@ -232,8 +232,8 @@ class ChangedValuesTest {
                 "'euros':1e3",
                 "'rate':0.10000000000000001",
                 "'share':0.1",
-                "'euros':19,'added':19.99",
-                "'added':1e999999999",
+                "'euros':19,'rate':0,'share':0,'level':0,'added':19.99",
+                "'euros':0,'rate':0,'share':0,'level':0,'added':1e999999999",
                 "'extras':{'a':{},'b':'1.50'}"
             })
     void anotherNotation_orAnUnknownProperty_isAccepted(String members) throws IOException {

@@ -49,7 +49,7 @@ class JacksonCodecsTest extends JsonCodecsContract {
         Codec<Item> codec = JacksonCodecs.of(mapper, Item.class);
 
         assertThat(json(codec, new Item("a", 1))).isEqualTo("{\"Count\":1,\"Sku\":\"a\"}");
-        assertThat(codec.read(bytes("{\"Sku\":\"a\",\"Added\":1}"))).isEqualTo(new Item("a", 0));
+        assertThat(codec.read(bytes("{\"Sku\":\"a\",\"Added\":true}"))).isEqualTo(new Item("a", 0));
         assertThat(mapper.isEnabled(DeserializationFeature.FAIL_ON_UNKNOWN_PROPERTIES))
                 .isTrue();
         assertThat(mapper.readValue("\"java.lang.String\"", Class.class)).isEqualTo(String.class);

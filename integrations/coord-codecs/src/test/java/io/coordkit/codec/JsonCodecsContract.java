@@ -84,7 +84,7 @@ abstract class JsonCodecsContract {
 
     @Test
     void unknownAndMissingProperties_areTolerated() throws IOException {
-        assertThat(codec(Item.class).read(bytes("{\"sku\":\"a\",\"added\":{\"x\":[1]}}")))
+        assertThat(codec(Item.class).read(bytes("{\"sku\":\"a\",\"added\":{\"x\":[\"y\"]}}")))
                 .isEqualTo(new Item("a", 0));
     }
 

@@ -2,8 +2,10 @@ package io.coordkit.codec;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.fasterxml.jackson.annotation.JsonAlias;
+import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.internal.ExactReader;
 import java.io.IOException;
 import java.util.List;
@@ -11,7 +13,7 @@ import java.util.Map;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** A renamed primitive property is found, and a class that has only grown or shrunk is not taken for one. */
+/** A renamed primitive property is rejected, and a class that has only grown or shrunk is not taken for one. */
 class RenamedPropertiesTest {
     record Fee(int rate) {}
 
@@ -63,6 +65,17 @@ class RenamedPropertiesTest {
             assertThat(codec.renamedProperty(json.getBytes(UTF_8)).orElse(""))
                     .as("Jackson %s", jackson)
                     .isEqualTo(expected);
+            for (PayloadReader<?> reader : List.<PayloadReader<?>>of(codec, codec::readExactly)) {
+                Throwable failure = catchThrowable(() -> reader.read(json.getBytes(UTF_8)));
+                if (expected.isEmpty()) {
+                    assertThat(failure).isNull();
+                } else {
+                    assertThat(failure)
+                            .isInstanceOf(IOException.class)
+                            .hasMessageContainingAll("'" + expected + "'", "@JsonAlias")
+                            .hasMessageNotContaining("1900");
+                }
+            }
         }
     }
 }

@@ -182,8 +182,7 @@ class SettledResultsTest {
 
         assertThat(refusal(own, "{'kind': 'card', 'cents': 5, 'before': null}\n"))
                 .isEqualTo("accepted");
-        assertThat(refusal(own, "{'kind': 'card', 'amount': 5, 'before': null}"))
-                .contains("differently");
+        assertThat(refusal(own, "{'kind': 'card', 'before': null}")).contains("differently");
         assertThat(refusal(numbers, "hush")).contains("NumberFormatException").doesNotContain("hush");
     }
 }

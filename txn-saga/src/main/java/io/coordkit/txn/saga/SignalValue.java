@@ -2,6 +2,7 @@ package io.coordkit.txn.saga;
 
 import io.coordkit.saga.SagaSignal;
 import io.coordkit.txn.Codec;
+import io.coordkit.txn.PayloadReader;
 import io.coordkit.txn.internal.ExactReader;
 import io.coordkit.txn.internal.PayloadChecks;
 import java.io.IOException;
@@ -77,13 +78,19 @@ final class SignalValue<V> {
         return first.get() instanceof Number number && number.doubleValue() == 0 ? Match.UNKNOWN : Match.DIFFERENT;
     }
 
+    /** Another version may have renamed any property except the identity. */
+    private V read(byte[] value) throws IOException {
+        PayloadReader<V> reader = signal.codec();
+        return reader instanceof ExactReader<V> exact ? exact.readForComparison(value) : reader.read(value);
+    }
+
     /** Both values come from their bytes, so that they have lost the same details, such as a time zone. */
     private Optional<Object> identityOf(byte[] value) {
         Function<? super V, ?> identity = signal.identity().orElse(null);
         try {
             return identity == null
                     ? Optional.empty()
-                    : Optional.<Object>ofNullable(identity.apply(PayloadChecks.readNew(signal.codec(), value.clone())))
+                    : Optional.<Object>ofNullable(identity.apply(read(value.clone())))
                             .filter(id -> !(id instanceof String text && text.isBlank()));
         } catch (IOException | RuntimeException e) { // the value may have another format
             return Optional.empty();

@@ -97,12 +97,14 @@ record WaitStep(SagaRow row, SagaStep<?, ?> step, WaitSlot slot) {
     static Optional<String> refusal(Codec<?> codec, byte[] value) {
         Optional<String> fault;
         try {
-            var unused = PayloadChecks.readNew(codec, value.clone());
             fault = codec instanceof ExactReader<?> exact
                     ? exact.renamedProperty(value.clone())
                             .map(name -> "The signal's value lacks a property of the step's class, '" + name
                                     + "', and has an unknown one. The step would read 0 or false")
                     : Optional.empty();
+            if (fault.isEmpty()) {
+                var unused = PayloadChecks.readNew(codec, value.clone());
+            }
         } catch (IOException | RuntimeException e) {
             fault = Optional.of("The step's codec cannot read the signal's value ("
                     + e.getClass().getSimpleName() + ")");

@@ -237,7 +237,7 @@ class DeploysTest {
     }
 
     @Test
-    void aRenamedPropertyOfTheInput_isALimit_unlessTheVersionIsRaised() throws Exception {
+    void aRenamedPropertyOfTheInput_needsAttention_unlessTheVersionIsRaised() throws Exception {
         Saga<Cents> old = Saga.named(name, 1, JacksonCodecs.of(Cents.class))
                 .step(SagaStep.sleep("day", Duration.ofDays(1)))
                 .then(SagaStep.local("pay", (step, input) -> SagaDatabase.record(step, "paid " + input.cents())));
@@ -248,16 +248,16 @@ class DeploysTest {
             try (Sagas first = open(old)) {
                 first.start(old, name + version, new Cents("p", 1900));
             }
-            try (Sagas shop = version == 1 ? open(changed) : open(old, changed)) {
+            try (Sagas shop = version == 1 ? openWithoutRetries(changed) : open(old, changed)) {
                 shop.find(name + version).orElseThrow().endWait("day");
-                shop.find(name + version).orElseThrow().await(LONG);
+                awaitEnd(shop, name + version, version == 1);
             }
-            assertThat(DATABASE.effects(name + version)).containsExactly(version == 1 ? "paid 0" : "paid 1900");
+            assertThat(DATABASE.effects(name + version)).isEqualTo(version == 1 ? List.of() : List.of("paid 1900"));
         }
     }
 
     @Test
-    void aRenamedPropertyOfASignalThatIsTaken_isALimit_unlessTheVersionIsRaised() throws Exception {
+    void aRenamedPropertyOfASignalThatIsTaken_needsAttention_unlessTheVersionIsRaised() throws Exception {
         Build<?> before = CheckoutChange.RENAME_PRIMITIVE.before;
         Saga<String> old = before.withSignals("paid", "packed").saga(name, 1);
         for (int version : List.of(1, 2)) {
@@ -271,12 +271,26 @@ class DeploysTest {
                 before.send(first, order.id(), "paid");
                 assertThat(awaitRest(first, order).step()).hasValue("packed");
             }
-            try (Sagas shop = version == 1 ? open(changed) : open(old, changed)) {
+            try (Sagas shop = version == 1 ? openWithoutRetries(changed) : open(old, changed)) {
                 shop.find(order.id()).orElseThrow().cancel("returned");
-                shop.find(order.id()).orElseThrow().await(LONG);
+                awaitEnd(shop, order.id(), version == 1);
             }
-            assertThat(DATABASE.effects(order.id())).containsExactly(version == 1 ? "refunded 0" : "refunded 1900");
+            assertThat(DATABASE.effects(order.id())).isEqualTo(version == 1 ? List.of() : List.of("refunded 1900"));
         }
+    }
+
+    private static void awaitEnd(Sagas shop, String id, boolean missesTheAmount) {
+        Patiently.await("an end or attention", LONG, () -> {
+            SagaDetails saga = shop.admin().show(id).orElseThrow();
+            return saga.state().isFinished() || saga.needsAttention();
+        });
+        if (missesTheAmount) {
+            assertThat(shop.admin().show(id).orElseThrow().lastError()).contains("'amount'", "@JsonAlias");
+        }
+    }
+
+    private static Sagas openWithoutRetries(Saga<?> definition) {
+        return EngineCases.builder(DATABASE.pool()).maxAttempts(1).open().register(definition);
     }
 
     private static Optional<String> missing(SagaAdmin admin, String id) {
