@@ -1,5 +1,12 @@
 package io.coordkit.compatibility;
 
+import io.coordkit.txn.tcc.GuardedParticipant;
+import io.coordkit.internal.sql.TableCatalog;
+import io.coordkit.internal.sql.Statements;
+import java.util.Optional;
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.DataSource;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.compatibility.Backlogs.Command;
 import io.coordkit.product.fixtures.Database;
@@ -51,6 +58,9 @@ class BacklogsSideBySideTest {
         try (HikariDataSource database = new HikariDataSource()) {
             database.setJdbcUrl(url);
             Effects.createTable(database);
+            if (ofVictim.equals(CURRENT)) {
+                storeSaltOfRelease8(database);
+            }
         }
         try (Application victim = new Application(ofVictim, url, Stalls.ON)) {
             victim.ask(Command.LEAVE);
@@ -63,6 +73,15 @@ class BacklogsSideBySideTest {
                 victim.process.kill9();
                 survivor.ask(Command.FINISH);
             }
+        }
+    }
+
+    /** A rollback returns to a database that the release has used. It cannot compute the keys of a newer one. */
+    private static void storeSaltOfRelease8(DataSource database) throws SQLException {
+        try (Connection connection = database.getConnection()) {
+            Statements sql = Statements.on(connection);
+            TableCatalog.of(sql, Optional.empty()).ensure(sql, "coordkit_tcc_salt", GuardedParticipant.class);
+            sql.execute("INSERT INTO coordkit_tcc_salt VALUES (1, 'pepper')");
         }
     }
 

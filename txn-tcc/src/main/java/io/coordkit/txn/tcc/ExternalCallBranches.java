@@ -81,6 +81,7 @@ final class ExternalCallBranches implements ParticipantBranches {
                             .with(KeySalt.open(sql, tables, table, OutsideSteps.class));
                     return new ParticipantTables(layout, ClosedProcesses.open(sql, tables, table));
                 });
+                found.layout().salt().require(runtime.name());
                 if (runtime.homes().containsKey(NamedLogs.UNNAMED)) {
                     found.layout().salt().requireScope(NamedLogs.UNNAMED);
                 }

@@ -74,7 +74,6 @@ final class ExternalCalls<Q, R> {
     /** @throws RefusedException if the guard refuses */
     TryReply reserve(BranchCall call) {
         Q request = codecs.request(call); // first, so that an unreadable request leaves no intent
-        salt.requireScope(call.origin().home());
         ExternalCallRow row = requireRow(call, sql -> Optional.of(guard.beforeTry(sql, call)));
         if (!row.lacksAnswer()) {
             return row.answer().orElse(DONE);

@@ -33,9 +33,9 @@ public final class OutsideCall {
      * <p>The key is computed from the log name, the transaction ID ({@code gid}), the branch and the operation. A
      * confirm or a cancel gets a new key if it is sent after an operator has resolved the branch manually.
      *
-     * <p>Two applications whose logs have no name could compute equal keys. So their keys also depend on a random
-     * value, the salt, which is stored beside the participant's table. A table without the column {@code origin_mark}
-     * has no salt; see {@code docs/production/upgrades.md}.
+     * <p>Two systems with the same log name could compute equal keys. So the key also depends on a random value, the
+     * salt, which is stored beside the participant's table. Tables of earlier releases keep their keys, with or without
+     * a salt; see {@code docs/production/upgrades.md}.
      */
     public String key() {
         return BranchKey.of(call).idempotencyKey(scope, operation, generation);

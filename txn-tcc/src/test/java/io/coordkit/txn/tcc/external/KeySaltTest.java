@@ -95,13 +95,13 @@ class KeySaltTest {
                             : Servers.shared().mariaDb())
                     .createDatabase("salt_" + UUID.randomUUID().toString().replace('-', '_')));
             List<CompletableFuture<String>> keys = Stream.generate(() -> CompletableFuture.supplyAsync(
-                            () -> sentKey(server, "default"), task -> new Thread(task).start()))
+                            () -> sentKey(server, "orders"), task -> new Thread(task).start()))
                     .limit(3)
                     .toList();
             String key = keys.get(0).join();
 
             assertThat(keys).map(CompletableFuture::join).containsOnly(key);
-            assertThat(sentKey(pool, "default")).isNotEqualTo(key);
+            assertThat(sentKey(pool, "orders")).isNotEqualTo(key);
             assertThat(SqlBranchAdmin.open(server, Optional.empty(), GuardedParticipant.class)
                             .get(0)
                             .show("order-1/1")
@@ -111,10 +111,18 @@ class KeySaltTest {
         }
     }
 
+    private void runScripts(int... numbers) {
+        for (int number : numbers) {
+            execute("RUNSCRIPT FROM 'classpath:/io/coordkit/txn/tcc/tables/h2/R__coordkit_txn_tcc_00" + number
+                    + ".sql'");
+        }
+    }
+
     @Test
     void aSaltedKey_isTheSameInEveryRelease_alsoAfterTheServiceHasGotAName() {
-        assertThat(sentKey(pool, "orders")).isEqualTo(KEY_OF_ORDERS);
+        sentKey(pool, "orders");
         execute("UPDATE coordkit_tcc_salt SET salt = 'pepper'");
+        assertThat(sentKey(pool, "orders")).isEqualTo("ddc55065-3957-81ef-a873-16ae189d6821");
         execute("UPDATE coordkit_tcc_outside SET home = 'default'");
 
         assertThat(List.of(sentKey(pool, "default"), sentKey(pool, "orders")))
@@ -122,8 +130,25 @@ class KeySaltTest {
     }
 
     @Test
+    void tablesFromAMigrationTool_saltTheKeysOfANamedService() {
+        runScripts(1, 2, 3, 4);
+
+        assertThat(sentKey(pool, "orders")).isNotEqualTo(KEY_OF_ORDERS);
+    }
+
+    @Test
+    void aTableThatAnEarlierReleaseHasUsed_keepsTheKeysOfANamedService_alsoIfThatStoredNoSalt() {
+        runScripts(1, 2, 3, 4);
+        execute("INSERT INTO coordkit_tcc_salt VALUES (1, 'pepper')");
+        assertThat(sentKey(pool, "orders")).isEqualTo(KEY_OF_ORDERS);
+
+        execute("DROP TABLE coordkit_tcc_salt");
+        assertThat(sentKey(pool, "orders")).isEqualTo(KEY_OF_ORDERS);
+    }
+
+    @Test
     void aTableWithoutOriginMark_keepsItsKeys_andWarnsOnce() {
-        execute("RUNSCRIPT FROM 'classpath:/io/coordkit/txn/tcc/tables/h2/R__coordkit_txn_tcc_001.sql'");
+        runScripts(1);
         execute("ALTER TABLE coordkit_tcc_outside DROP COLUMN origin_mark");
         PrintStream before = System.err;
         ByteArrayOutputStream logged = new ByteArrayOutputStream();
@@ -137,14 +162,13 @@ class KeySaltTest {
     }
 
     @Test
-    void withoutTheRightToReadTheSalt_onlyAServiceWithANameStarts() {
+    void withoutTheRightToReadTheSalt_noParticipantStarts() {
         sentKey(pool, "orders");
         execute("CREATE USER app PASSWORD ''; GRANT ALL ON coordkit_tcc_outside TO app");
         try (HikariDataSource limited = new HikariDataSource()) {
             limited.setJdbcUrl(pool.getJdbcUrl().replaceFirst(";.*", ";USER=app"));
 
-            assertThat(sentKey(limited, "orders")).isEqualTo(KEY_OF_ORDERS);
-            assertThatThrownBy(() -> sentKey(limited, "default"))
+            assertThatThrownBy(() -> sentKey(limited, "orders"))
                     .isInstanceOf(ConfigurationException.class)
                     .hasMessageContaining("R__coordkit_txn_tcc_003.sql");
         }
