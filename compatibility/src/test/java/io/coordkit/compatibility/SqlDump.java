@@ -100,6 +100,24 @@ final class SqlDump {
         return load(kind.create(), file);
     }
 
+    /** As {@link #load(Database, Path)}, followed by the step that the upgrade of TCC participants needs on H2. */
+    static DataSource loadForParticipants(Database kind, Path file) throws Exception {
+        DataSource database = load(kind, file);
+        if (kind == Database.H2) {
+            addColumnsOfParticipants(database);
+        }
+        return database;
+    }
+
+    /** A start never alters a table of H2, and those of releases 1 to 3 lack columns. */
+    static void addColumnsOfParticipants(DataSource h2) throws SQLException {
+        for (String number : List.of("001", "002")) {
+            Database.execute(
+                    h2,
+                    "RUNSCRIPT FROM 'classpath:/io/coordkit/txn/tcc/tables/h2/R__coordkit_txn_tcc_" + number + ".sql'");
+        }
+    }
+
     /** Fills an empty database with the content of a file, and returns it. */
     static DataSource load(DataSource database, Path file) throws Exception {
         try (Connection connection = database.getConnection();

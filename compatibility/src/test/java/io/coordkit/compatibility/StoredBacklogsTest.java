@@ -41,6 +41,6 @@ class StoredBacklogsTest {
     }
 
     private static DataSource load(int release, Database kind) throws Exception {
-        return SqlDump.load(kind, Released.data(release, kind.prefix() + "-backlogs.sql"));
+        return SqlDump.loadForParticipants(kind, Released.data(release, kind.prefix() + "-backlogs.sql"));
     }
 }

@@ -6,6 +6,7 @@ import static io.coordkit.txn.spi.Operation.CANCEL;
 import static io.coordkit.txn.spi.Operation.CONFIRM;
 import static io.coordkit.txn.spi.Operation.TRY;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
@@ -75,8 +76,7 @@ class StoredGuardTest {
     /** H2 cannot add the column safely. On the servers, the participant's account may not. */
     @ParameterizedTest
     @EnumSource
-    void columnThatCannotBeAdded_stopsOnlyAParticipantWithResults_andTheMessageHasTheStatement(Database kind)
-            throws Exception {
+    void columnThatCannotBeAdded_stopsTheParticipant_andTheMessageHasTheStatement(Database kind) throws Exception {
         String url = kind == Database.H2 ? "" : kind.createUrl();
         DataSource owner = stored(kind, kind == Database.H2 ? kind.create() : pool(url));
         DataSource account = kind == Database.H2 ? owner : accountWithoutAlter(kind, owner, url);
@@ -86,18 +86,15 @@ class StoredGuardTest {
         assertThat(failure)
                 .isInstanceOf(ConfigurationException.class)
                 .hasMessageContainingAll("'stock'", "ALTER TABLE");
-        try (GuardedParticipant plain = GuardedParticipant.on(account, Shop.STOCK, Shop.pieces())
-                .asksNobody()
-                .open()) {
-            deliver(plain, "plain", TRY, TRY, CONFIRM);
-            deliver(plain, "open", TRY);
-        }
+        assertThatThrownBy(GuardedParticipant.on(account, Shop.STOCK, Shop.pieces())
+                        .asksNobody()::open)
+                .isInstanceOf(ConfigurationException.class);
 
         String message = String.valueOf(failure.getMessage());
         Database.execute(owner, message.substring(message.lastIndexOf("ALTER TABLE")));
         BranchEndpoint current = currentParticipant(account);
         assertThat(tryForResult(current, "new").result()).contains(payload("number of new"));
-        deliver(current, "open", CANCEL);
+        deliver(current, "aborted", CANCEL);
         assertThat(ends).containsExactly("cancel: null");
     }
 

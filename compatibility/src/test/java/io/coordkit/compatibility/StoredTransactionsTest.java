@@ -33,7 +33,7 @@ class StoredTransactionsTest {
     @CsvSource({"1, H2", "1, MARIADB"})
     @FieldSource("STORED")
     void transactionsInTables_areCompleted(int release, Database kind) throws Exception {
-        DataSource database = SqlDump.load(kind, Released.data(release, kind.prefix() + ".sql"));
+        DataSource database = SqlDump.loadForParticipants(kind, Released.data(release, kind.prefix() + ".sql"));
         assertCompletes(SqlTxnLog.using(database), database);
         assertIdsContinue(database);
     }
@@ -46,7 +46,7 @@ class StoredTransactionsTest {
                 Files.copy(segment, directory.resolve(segment.getFileName()));
             }
         }
-        DataSource stock = SqlDump.load(Database.H2, Released.data(release, "beside-log.sql"));
+        DataSource stock = SqlDump.loadForParticipants(Database.H2, Released.data(release, "beside-log.sql"));
         try (TxnLog log = FileTxnLog.open(directory)) {
             assertCompletes(log, stock);
         }

@@ -237,6 +237,12 @@ final class ParticipantPreparation<P> {
      * @param earlier the ID of that branch, if it is known
      */
     private BranchReply repeated(BranchCall call, Optional<BranchXid> earlier) {
+        if (earlier.isEmpty() && guard.lack().isPresent()) {
+            return new BranchReply.Refused(
+                    BranchReply.Code.UNSUPPORTED,
+                    call + " has met a committed branch with its gid, which may belong to another log or participant. "
+                            + guard.lack().get());
+        }
         database.awaitReplicated();
         return earlier.flatMap(xid -> codes.refusal(xid, call))
                 .orElseGet(() -> guard.hadAnotherPayload(BranchName.of(call), call.payload())

@@ -19,8 +19,6 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * The table that stores the progress of a participant's branches in three-phase commits. A row changes only if it still
@@ -29,7 +27,6 @@ import org.slf4j.LoggerFactory;
  * method runs in a database transaction of its own. Thread-safe.
  */
 final class ThreePhaseRows {
-    private static final Logger log = LoggerFactory.getLogger(XaParticipant.class);
     static final String TABLE = "coordkit_xa_three_phase";
     private static final String ONE = " WHERE gid = ? AND branch = ?";
     /** Selects branches that have not committed or rolled back by themselves. */
@@ -44,7 +41,6 @@ final class ThreePhaseRows {
 
     private final OpenDatabase database;
     private final QualifiedTable table;
-    private final boolean hasSentName;
 
     /** An expression for the time by the database's clock. */
     private final String now;
@@ -110,26 +106,17 @@ final class ThreePhaseRows {
         }
     }
 
-    private ThreePhaseRows(OpenDatabase database, QualifiedTable table, boolean hasSentName, String now) {
+    private ThreePhaseRows(OpenDatabase database, QualifiedTable table, String now) {
         this.database = database;
         this.table = table;
-        this.hasSentName = hasSentName;
         this.now = now;
     }
 
     static ThreePhaseRows open(OpenDatabase database) throws SQLException {
         TableState found = database.table(TABLE);
-        found.lack("sent_name")
-                .ifPresent(lack -> log.warn(
-                        "Database '{}': if a gid runs again with other participants, the report about a branch that"
-                                + " has ended by itself can be wrong. {}",
-                        database.name(),
-                        lack));
+        found.require("Three-phase commit", "sent_name");
         return new ThreePhaseRows(
-                database,
-                found.table(),
-                found.has("sent_name"),
-                database.ask(sql -> sql.dialect().nowMillis()));
+                database, found.table(), database.ask(sql -> sql.dialect().nowMillis()));
     }
 
     /** The arguments for {@link #ONE}. */
@@ -227,7 +214,7 @@ final class ThreePhaseRows {
     private boolean changeState(
             Statements sql, BranchName name, State from, State to, String condition, String sentName)
             throws SQLException {
-        List<String> names = hasSentName && !sentName.isEmpty() ? List.of(sentName) : List.of();
+        List<String> names = sentName.isEmpty() ? List.of() : List.of(sentName);
         String update = "UPDATE " + table + " SET state = ?, changed_ms = " + now
                 + (names.isEmpty() ? "" : ", sent_name = ?") + ONE + " AND state = ? AND decided IS NULL" + condition;
         return sql.update(update, to.code, names, key(name), from.code) == 1;
@@ -316,7 +303,7 @@ final class ThreePhaseRows {
     private Inquiry inquiry(ResultSet row) throws SQLException {
         Instant deadline = Instant.ofEpochMilli(row.getLong("deadline_ms"));
         boolean committed = State.of(row.getString("state")).isCommit();
-        String sentName = hasSentName ? row.getString("sent_name") : null;
+        String sentName = row.getString("sent_name");
         return new Inquiry(
                         row.getString("gid"),
                         row.getString("branch"),

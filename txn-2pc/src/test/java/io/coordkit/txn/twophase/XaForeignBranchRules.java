@@ -7,6 +7,7 @@ import static org.junit.jupiter.api.Assertions.assertTimeout;
 
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.TableCatalog;
+import io.coordkit.internal.sql.TableState;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnException;
@@ -250,7 +251,8 @@ abstract class XaForeignBranchRules extends XaInquiryRules {
         try (OpenDatabase released = OpenDatabase.open(database, "its participants")) {
             QualifiedTable old =
                     released.ask(sql -> TableCatalog.of(sql, Optional.empty()).find(sql, "coordkit_xa_guard"));
-            XaGuard guard = released.server().guard(released, old, false);
+            XaGuard guard = released.server()
+                    .guard(released, released.ask(sql -> TableState.read(sql, old, XaParticipant.class)));
             XaBranch branch =
                     released.begin(number -> BranchXid.of(gid, "1", deadline, number, 1, "home", "first/1"), false);
             assertThat(guard.isNew(branch.session(), branch.xid(), Payload.of(new byte[] {'a'})))
@@ -264,7 +266,10 @@ abstract class XaForeignBranchRules extends XaInquiryRules {
 
         await("it is committed", () -> prepared() == 0);
         assertThat(askedAs).containsOnly("");
-        assertThat(ask(upgraded, Operation.TRY, "a", 1)).isEqualTo(new BranchReply.Done());
+        assertThat(ask(upgraded, Operation.CONFIRM, "a", 1)).isEqualTo(new BranchReply.Done());
+        assertThat(ask(upgraded, Operation.TRY, "a", 1).toString())
+                .as("a try that may come from another log")
+                .contains("UNSUPPORTED", "R__coordkit_txn_twophase_002.sql");
         assertThat(items()).as("repeated work").isZero();
     }
 }

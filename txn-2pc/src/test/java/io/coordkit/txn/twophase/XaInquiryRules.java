@@ -124,14 +124,17 @@ abstract class XaInquiryRules extends XaParticipantFixture {
     }
 
     @Test
-    void X60_onAnOldTable_aBranchStillEndsAlone_andLearnsTheDecision() throws Exception {
+    void X60_onATableThatCannotStoreTheName_itIsAddedOrNoParticipantStarts() throws Exception {
         openForThreePhases().close();
         execute("ALTER TABLE coordkit_xa_three_phase DROP COLUMN sent_name");
-        XaParticipant<String> upgraded = leftAlone(true);
-        outcome = new InquiryReply.Cancel(1, "aborted");
-        reachable = true;
+        try {
+            openForThreePhases();
+        } catch (ConfigurationException e) { // H2's tables are never altered
+            assertThat(e).hasMessageContaining("R__coordkit_txn_twophase_002.sql");
+            execute("ALTER TABLE coordkit_xa_three_phase ADD COLUMN sent_name VARCHAR(64)");
+        }
 
-        await("it knows", () -> upgraded.endedAlone(1).get(0).isContradicted());
+        execute("SELECT sent_name FROM coordkit_xa_three_phase");
     }
 
     @Test

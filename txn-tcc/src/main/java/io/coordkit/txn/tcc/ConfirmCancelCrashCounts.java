@@ -63,9 +63,7 @@ final class ConfirmCancelCrashCounts implements CrashCounter.Counts<BranchCall> 
         // After a takeover, attempts count from 1 again.
         boolean isRepeat = call.attempt() > 1 || call.epoch() > 1;
         // The guard itself refuses the calls of a stopped branch.
-        return isEnd && isRepeat && layout.hasNotes()
-                ? crashes.repeat(call, work).orElseGet(work)
-                : work.get();
+        return isEnd && isRepeat ? crashes.repeat(call, work).orElseGet(work) : work.get();
     }
 
     @Override

@@ -113,7 +113,7 @@ final class ReservationTable {
         return sql.list(
                 row -> "gid=" + row.getString("gid") + " branch=" + row.getString("branch") + " "
                         + BranchAdvice.refusal(BranchKey.of(row), layout.notes(row).stop, layout.isExternal()),
-                "SELECT gid, branch" + layout.ifNotes(", notes") + " FROM " + table + " WHERE updated_ms = "
+                "SELECT gid, branch, notes FROM " + table + " WHERE updated_ms = "
                         + TccGuardTable.NEVER + " AND participant = ? AND state > " + TccGuardRow.DOUBT
                         + " AND state <> "
                         + TccGuardRow.OPEN_WITH_NOTES + " LIMIT ?",
@@ -122,8 +122,8 @@ final class ReservationTable {
     }
 
     private String selectOpen() {
-        return "SELECT gid, branch, participant, epoch, payload, home, coordinator, deadline_ms, inquiries"
-                + layout.ifSentName(", sent_name") + " FROM " + table + " WHERE " + OPEN;
+        return "SELECT gid, branch, participant, epoch, payload, home, coordinator, deadline_ms, inquiries, sent_name FROM "
+                + table + " WHERE " + OPEN;
     }
 
     /**

@@ -4,7 +4,9 @@ import static io.coordkit.txn.spi.Operation.CANCEL;
 import static io.coordkit.txn.spi.Operation.CONFIRM;
 import static io.coordkit.txn.spi.Operation.TRY;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.ConfigurationException;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Codec;
@@ -97,16 +99,25 @@ class OtherBranchesTest {
     }
 
     @ParameterizedTest
-    @CsvSource({"GUARD, true", "GUARD, false", "OUTSIDE, true", "OUTSIDE, false"})
-    void withoutTheColumnOrItsValue_noNameIsSent(Kind kind, boolean hasColumn) throws Exception {
+    @CsvSource({"GUARD, sent_name", "GUARD, notes", "OUTSIDE, sent_name", "OUTSIDE, notes"})
+    void withoutAColumnOfTheSecondScript_noParticipantStarts(Kind kind, String column) {
+        open(kind, "own").close();
+        execute("ALTER TABLE " + (kind == Kind.GUARD ? TccGuardTable.NAME : ExternalCallTable.NAME) + " DROP COLUMN "
+                + column);
+
+        assertThatThrownBy(() -> open(kind, "own"))
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContainingAll(column, "R__coordkit_txn_tcc_002.sql");
+    }
+
+    @ParameterizedTest
+    @EnumSource
+    void rowWithoutASentName_asksWithoutOne(Kind kind) throws Exception {
         String table = kind == Kind.GUARD ? TccGuardTable.NAME : ExternalCallTable.NAME;
         try (BranchEndpoint released = open(kind, "own")) {
             send(released, "shop", "voucher", TRY);
         }
-        execute(
-                hasColumn
-                        ? "UPDATE " + table + " SET sent_name = NULL"
-                        : "ALTER TABLE " + table + " DROP COLUMN sent_name");
+        execute("UPDATE " + table + " SET sent_name = NULL");
 
         assertThat(send(open(kind, "own"), "shop", "renamed", TRY)).isEqualTo(DONE);
         execute("UPDATE " + table + " SET due_ms = 1");

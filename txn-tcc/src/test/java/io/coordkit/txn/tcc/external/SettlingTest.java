@@ -396,16 +396,15 @@ class SettlingTest {
     }
 
     @Test
-    void aTableWithoutNotes_works_andSettlingNamesTheStatement() {
+    void aToolOnATableWithoutNotes_reads_andSettlingNamesTheStatement() {
+        assertThat(BranchCalls.begin(participant, "shop/order", TRY, 1).join()).isEqualTo("done");
         participant.close();
         execute("ALTER TABLE coordkit_tcc_outside DROP COLUMN notes");
-        GuardedParticipant without = open();
-        assertThat(BranchCalls.begin(without, "shop/order", TRY, 1).join()).isEqualTo("done");
-        assertThat(without.admin().list("", 9)).hasSize(1);
-        assertThat(((StoredValues) without.admin()).values(ID)).containsExactly(REQUEST, new Value("result", RESULT));
+        BranchAdmin without = tool(true);
+        assertThat(without.list("", 9)).hasSize(1);
+        assertThat(((StoredValues) without).values(ID)).containsExactly(REQUEST, new Value("result", RESULT));
 
-        assertThatThrownBy(() -> without.admin().stop(ID, "", "ada", "x"))
+        assertThatThrownBy(() -> without.stop(ID, "", "ada", "x"))
                 .hasMessageContainingAll("R__coordkit_txn_tcc_002.sql", "ALTER TABLE");
-        assertThat(BranchCalls.begin(without, "shop/order", CONFIRM, 2).join()).isEqualTo("done");
     }
 }

@@ -1,7 +1,7 @@
 package io.coordkit.txn.twophase.internal.database;
 
-import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.sql.DatabaseKind;
 import io.coordkit.txn.twophase.internal.XaSuitability;
@@ -47,8 +47,8 @@ final class H2Xa implements XaDialect {
     }
 
     @Override
-    public XaGuard guard(OpenDatabase database, QualifiedTable table, boolean hasQualifier) {
-        return new XaGuard(database, table, hasQualifier);
+    public XaGuard guard(OpenDatabase database, TableState table) {
+        return new XaGuard(database, table);
     }
 
     @Override

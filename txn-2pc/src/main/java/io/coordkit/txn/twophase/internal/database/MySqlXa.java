@@ -2,8 +2,8 @@ package io.coordkit.txn.twophase.internal.database;
 
 import static java.util.Objects.requireNonNull;
 
-import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.sql.DatabaseKind;
 import io.coordkit.txn.twophase.XaDatabase;
@@ -88,8 +88,8 @@ final class MySqlXa implements XaDialect {
     }
 
     @Override
-    public XaGuard guard(OpenDatabase database, QualifiedTable table, boolean hasQualifier) {
-        return new XaGuard(database, table, hasQualifier);
+    public XaGuard guard(OpenDatabase database, TableState table) {
+        return new XaGuard(database, table);
     }
 
     @Override

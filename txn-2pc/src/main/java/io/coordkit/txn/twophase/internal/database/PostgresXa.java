@@ -1,10 +1,10 @@
 package io.coordkit.txn.twophase.internal.database;
 
 import io.coordkit.internal.sql.DriverTypes;
-import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.sql.DatabaseKind;
 import io.coordkit.txn.twophase.XaDatabase;
@@ -116,8 +116,8 @@ final class PostgresXa implements XaDialect {
     }
 
     @Override
-    public XaGuard guard(OpenDatabase database, QualifiedTable table, boolean hasQualifier) {
-        return new PostgresXaGuard(database, table, hasQualifier);
+    public XaGuard guard(OpenDatabase database, TableState table) {
+        return new PostgresXaGuard(database, table);
     }
 
     /** True, because {@link #start} sends the branch's limits. With a lazy begin, the application accepts the risk. */

@@ -1,7 +1,7 @@
 package io.coordkit.txn.twophase.internal.database;
 
-import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.TableState;
 import io.coordkit.txn.Payload;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
@@ -17,8 +17,8 @@ final class PostgresXaGuard extends XaGuard {
             + " objsubid = 1 AND CAST(classid AS BIGINT) << 32 | CAST(objid AS BIGINT) = ? AND database ="
             + " (SELECT oid FROM pg_database WHERE datname = current_database()))";
 
-    PostgresXaGuard(OpenDatabase database, QualifiedTable table, boolean hasQualifier) {
-        super(database, table, hasQualifier);
+    PostgresXaGuard(OpenDatabase database, TableState table) {
+        super(database, table);
     }
 
     @Override

@@ -1,7 +1,7 @@
 package io.coordkit.txn.twophase.internal.database;
 
-import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.txn.twophase.XaDatabase;
 import java.sql.SQLException;
@@ -49,7 +49,7 @@ public interface XaDialect {
     String randomOrder();
 
     /** Returns the guard of a participant. */
-    XaGuard guard(OpenDatabase database, QualifiedTable table, boolean hasQualifier);
+    XaGuard guard(OpenDatabase database, TableState table);
 
     /** Makes a new connection ready for branches. The caller closes it if this fails. */
     PooledXa open(XaSession session, CoordinatorOptions options) throws SQLException;

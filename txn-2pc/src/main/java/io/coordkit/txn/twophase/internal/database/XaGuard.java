@@ -8,44 +8,44 @@ import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.background.Purge;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.twophase.XaParticipant;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * A participant's guard table. It has one row for each branch whose work is done, written in the same database
  * transaction as the work. So a duplicate call does not do the work again. Thread-safe.
  */
 public class XaGuard {
-    private static final Logger log = LoggerFactory.getLogger(XaParticipant.class);
     private static final String TABLE = "coordkit_xa_guard";
+    private static final String QUALIFIER = "qualifier";
 
     private final OpenDatabase database;
     private final QualifiedTable table;
+    private final TableState found;
     private final boolean hasQualifier;
 
-    XaGuard(OpenDatabase database, QualifiedTable table, boolean hasQualifier) {
+    XaGuard(OpenDatabase database, TableState found) {
         this.database = database;
-        this.table = table;
-        this.hasQualifier = hasQualifier;
+        this.table = found.table();
+        this.found = found;
+        this.hasQualifier = found.has(QUALIFIER);
     }
 
-    /** Creates the table if it does not exist, and adds the column that earlier releases lack. */
+    /**
+     * Creates the table if it does not exist, and adds the column that earlier releases lack. It also opens without that
+     * column, because nobody can alter the table until a participant has ended its prepared branches.
+     */
     public static XaGuard open(OpenDatabase database) throws SQLException {
-        TableState found = database.table(TABLE);
-        found.lack("qualifier")
-                .ifPresent(lack -> log.warn(
-                        "Database '{}': if another log or participant uses the gid and the request of a committed"
-                                + " branch, its work is skipped. {}",
-                        database.name(),
-                        lack));
-        return database.server().guard(database, found.table(), found.has("qualifier"));
+        return database.server().guard(database, database.table(TABLE));
+    }
+
+    /** Says why no row tells its log and participant, and what to do. Empty if the table is complete. */
+    public final Optional<String> lack() {
+        return found.lack(QUALIFIER);
     }
 
     /**

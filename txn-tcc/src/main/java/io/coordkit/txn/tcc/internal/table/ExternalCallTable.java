@@ -44,7 +44,7 @@ public final class ExternalCallTable {
     public Optional<ExternalCallRow> find(Statements sql, BranchCall call) throws SQLException {
         return sql.first(
                 row -> row(row, call),
-                "SELECT " + TccGuardRow.columns(layout) + ", answer, result, refusal, decision,"
+                "SELECT " + TccGuardRow.COLUMNS + ", answer, result, refusal, decision,"
                         + " tried_ms, decided_ms, " + now + " AS now_ms FROM " + table + TccGuardTable.ONE
                         + " FOR UPDATE",
                 call.gid(),

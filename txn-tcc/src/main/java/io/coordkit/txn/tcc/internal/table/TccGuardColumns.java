@@ -8,38 +8,25 @@ import io.coordkit.txn.tcc.internal.table.TccGuardRow.State;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Objects;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /** Names and reads the columns that the guard table and the table of external calls may lack. */
 public record TccGuardColumns(Dialect dialect, TableState found, KeySalt salt) {
-    private static final Logger log = LoggerFactory.getLogger(TccGuardColumns.class);
-
     public TccGuardColumns(Dialect dialect, TableState found) {
         this(dialect, found, KeySalt.none());
     }
 
     /**
-     * Warns of what a participant cannot do on this table.
+     * Returns the columns for a participant. Only an operator's tool works without {@code sent_name} and {@code notes}.
+     * Without the first, the log would also confirm the try of an earlier run that went to another participant.
      *
-     * @throws ConfigurationException if the column for results is needed, but missing
+     * @throws ConfigurationException if a column that the participant needs is missing
      */
     public static TccGuardColumns checked(Dialect dialect, TableState found, String participant, boolean hasResults) {
         if (hasResults) {
             found.require("Participant '" + participant + "', which returns results,", "result");
         }
-        found.lack("sent_name")
-                .ifPresent(lack -> log.warn(
-                        "Participant '{}': if a gid runs again and sends the same request to another participant,"
-                                + " both may be confirmed. {}",
-                        participant,
-                        lack));
-        found.lack("notes")
-                .ifPresent(lack -> log.warn(
-                        "Participant '{}': calls that keep failing or kill the process are not counted, and"
-                                + " operators cannot settle calls. {}",
-                        participant,
-                        lack));
+        found.require("Participant '" + participant + "'", "sent_name");
+        found.require("Participant '" + participant + "'", "notes");
         return new TccGuardColumns(dialect, found);
     }
 
@@ -51,7 +38,7 @@ public record TccGuardColumns(Dialect dialect, TableState found, KeySalt salt) {
         return found.table();
     }
 
-    boolean hasSentName() {
+    private boolean hasSentName() {
         return found.has("sent_name");
     }
 
@@ -83,7 +70,7 @@ public record TccGuardColumns(Dialect dialect, TableState found, KeySalt salt) {
     }
 
     /** Returns this part of a statement if the table has the column {@code sent_name}, or else an empty text. */
-    public String ifSentName(String sql) {
+    String ifSentName(String sql) {
         return hasSentName() ? sql : "";
     }
 

@@ -77,10 +77,7 @@ public record TccGuardRow(
     }
 
     /** The columns that {@link #of} reads. */
-    static String columns(TccGuardColumns layout) {
-        return "home, coordinator, participant, payload_hash, state, epoch, seen" + layout.ifSentName(", sent_name")
-                + layout.ifNotes(", notes");
-    }
+    static final String COLUMNS = "home, coordinator, participant, payload_hash, state, epoch, seen, sent_name, notes";
 
     /**
      * Reads the current row of the result set.

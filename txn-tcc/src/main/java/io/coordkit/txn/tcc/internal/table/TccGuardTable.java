@@ -66,13 +66,13 @@ public final class TccGuardTable {
                 KEY,
                 "seen",
                 "INSERT INTO " + table + " (state, epoch, payload, home, coordinator, deadline_ms, due_ms, gid, branch,"
-                        + " participant, payload_hash, inquiries, seen, updated_ms" + layout.ifSentName(", sent_name")
+                        + " participant, payload_hash, inquiries, seen, updated_ms, sent_name"
                         + ") VALUES (?, ?, ?, ?, ?, ?, " + due
-                        + ", ?, ?, ?, ?, 0, 1, " + now + layout.ifSentName(", ?") + ")");
+                        + ", ?, ?, ?, ?, 0, 1, " + now + ", ?)");
         end = "UPDATE " + table + " SET state = ?, epoch = ?, payload = NULL, due_ms = NULL, updated_ms = " + now + ONE
                 + " AND state = " + TccGuardRow.State.TRIED.code
                 + " AND epoch <= ? AND home = ? AND coordinator = ? AND participant = ? AND payload_hash = ?"
-                + layout.ifSentName(" AND sent_name = ?");
+                + " AND sent_name = ?";
         update = "UPDATE " + table + " SET state = ?, epoch = ?, payload = ?, home = ?, coordinator = ?,"
                 + " deadline_ms = ?, due_ms = " + due + ", updated_ms = " + now + ONE;
     }
@@ -93,10 +93,7 @@ public final class TccGuardTable {
     /** Reads the result of a branch whose row this transaction has changed. */
     public Result result(Statements sql, BranchCall call) throws SQLException {
         return sql.one(
-                this::result,
-                "SELECT result" + layout.ifNotes(", notes") + " FROM " + table + ONE + " FOR UPDATE",
-                call.gid(),
-                call.branch());
+                this::result, "SELECT result, notes FROM " + table + ONE + " FOR UPDATE", call.gid(), call.branch());
     }
 
     /**
@@ -104,8 +101,7 @@ public final class TccGuardTable {
      * would begin the transaction's snapshot. The business logic would then see old data even after its own locks.
      */
     public Map<BranchKey, Result> results(Statements sql, List<BranchCall> calls) throws SQLException {
-        String one = "SELECT * FROM (SELECT gid, branch, result" + layout.ifNotes(", notes") + " FROM " + table + ONE
-                + " FOR UPDATE) one_row";
+        String one = "SELECT * FROM (SELECT gid, branch, result, notes FROM " + table + ONE + " FOR UPDATE) one_row";
         return sql
                 .list(
                         row -> Map.entry(BranchKey.of(row), result(row)),
@@ -152,7 +148,7 @@ public final class TccGuardTable {
             throws SQLException {
         List<Object> values = endValues(call, state);
         if (readsResult && sql.dialect().returnsUpdatedRows()) {
-            return sql.first(this::result, end + " RETURNING result" + layout.ifNotes(", notes"), values);
+            return sql.first(this::result, end + " RETURNING result, notes", values);
         }
         if (sql.update(end, values) != 1) {
             return Optional.empty();
@@ -199,7 +195,7 @@ public final class TccGuardTable {
     public Optional<TccGuardRow> find(Statements sql, BranchCall call) throws SQLException {
         return sql.first(
                 row -> TccGuardRow.of(row, layout, call, participant),
-                "SELECT " + TccGuardRow.columns(layout) + " FROM " + table + ONE + " FOR UPDATE",
+                "SELECT " + TccGuardRow.COLUMNS + " FROM " + table + ONE + " FOR UPDATE",
                 call.gid(),
                 call.branch());
     }
@@ -243,8 +239,7 @@ public final class TccGuardTable {
      * the name of the first try.
      */
     private List<String> fixedValues(BranchCall call) {
-        String hash = call.payload().sha256();
-        return layout.hasSentName() ? List.of(participant, hash, call.participant()) : List.of(participant, hash);
+        return List.of(participant, call.payload().sha256(), call.participant());
     }
 
     /** The arguments of the update, which are also the first ones of the insert. */
