@@ -17,8 +17,8 @@ import java.sql.SQLException;
  * until its transaction ends. {@code once} releases this lock before the work if it has begun the transaction itself,
  * and the wait took over 250 ms.
  *
- * <p>An ID is 1 to 255 bytes in UTF-8. It is forgotten after the retention period, by default 7 days. A later duplicate
- * takes effect again. Thread-safe.
+ * <p>An ID is 1 to 255 bytes in UTF-8. It is forgotten when no call with it has committed for the retention period, by
+ * default 7 days. A later duplicate takes effect again. Thread-safe.
  */
 public interface Inbox {
 

@@ -11,7 +11,6 @@ import io.coordkit.testkit.sql.InSurroundings;
 import io.coordkit.txn.Codec;
 import java.io.IOException;
 import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.Future;
@@ -73,19 +72,23 @@ abstract class InboxRules extends OutboxFixture {
 
     @Test
     @InSurroundings
-    final void M13_anIdIsForgottenAfterItsOwnRetention() throws Exception {
+    final void M13_anIdIsForgottenAfterItsRetention_whichDuplicatesExtend() throws Exception {
         Inbox lasting = outbox().inbox(name);
         Inbox brief = outbox("inbox-retention", "PT1S").inbox(name);
         lasting.once("kept", same -> {});
+        brief.once("kept", same -> {});
+        brief.once("extended", same -> {});
+        lasting.once("extended", same -> {});
         brief.once("forgotten", same -> {});
-        await("the purge", () -> {
-            try {
-                return brief.once("forgotten", same -> {});
-            } catch (SQLException e) {
-                throw new AssertionError(e);
-            }
-        });
+        // Each look extends the retention, so the pauses grow until one of them is long enough for the purge.
+        long pause = 1250;
+        do {
+            pause *= 2;
+            assertThat(pause).as("the pause before the purge, in ms").isLessThan(60_000);
+            Thread.sleep(pause);
+        } while (!brief.once("forgotten", same -> {}));
         assertThat(brief.once("kept", same -> {})).isFalse();
+        assertThat(brief.once("extended", same -> {})).isFalse();
     }
 
     @Test

@@ -53,15 +53,16 @@ final class InboxRow {
         this.isMarked = !local.seesAllStatements() && sql.dialect().endsTransactionsImplicitly();
     }
 
-    /** Stores the ID, and returns what an earlier call has stored. Empty for the first call. */
+    /** Stores the ID, or extends its retention. Returns what an earlier call has stored. Empty for the first call. */
     Optional<Seen> insert(Duration retention) throws SQLException {
         long first = isMarked ? IN_DOUBT + 1 : 1;
+        String expiry = sql.dialect().nowMillis() + " + " + retention.toMillis();
         CountedRows rows = new CountedRows(
                 table,
                 SqlInbox.KEY,
                 "seen",
-                "INSERT INTO " + table + " (receiver, id, seen, expires_ms) VALUES (?, ?, " + first + ", "
-                        + sql.dialect().nowMillis() + " + " + retention.toMillis() + ")");
+                "INSERT INTO " + table + " (receiver, id, seen, expires_ms) VALUES (?, ?, " + first + ", " + expiry
+                        + ")");
         Statements.Call<Boolean> insert = () -> sql.dialect().insertOrCount(sql, rows, key, key);
         if (isNewTransaction ? local.insertFirst(insert) : insert.run()) {
             return Optional.empty();
@@ -74,13 +75,21 @@ final class InboxRow {
                         "Inbox '" + key.get(0)
                                 + "': another transaction has used this id since this one began. Roll back and repeat",
                         "40001"));
+        if (seen.times() == first) {
+            return Optional.empty();
+        }
+        sql.update("UPDATE " + table + " SET expires_ms = GREATEST(expires_ms, " + expiry + ")" + ONE, key);
+        return Optional.of(seen);
+    }
+
+    /** Rejects the duplicate of a call whose work has committed only in part. */
+    void requireComplete(Seen seen) {
         if (seen.times() > IN_DOUBT + 1 && !RUNNING.get().contains(name())) {
             throw new IllegalStateException(
                     "Inbox '" + key.get(0) + "': the work for id '" + LogText.brief(LogText.excerpt(id))
                             + "' has committed in its middle, so it may be done in part. Complete it by hand,"
                             + " and skip the message. Remove COMMIT and DDL from the work and its procedures");
         }
-        return seen.times() == first ? Optional.empty() : Optional.of(seen);
     }
 
     private String name() {

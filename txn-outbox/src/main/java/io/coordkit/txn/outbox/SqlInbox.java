@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -79,16 +80,25 @@ record SqlInbox(String receiver, OutboxTables tables, OutboxTransactions transac
     private <T> T run(Optional<Connection> open, String id, First<T> first, Function<InboxRow.Seen, T> duplicate)
             throws SQLException {
         List<Object> key = List.of(receiver, MessageLimits.text("id", id));
-        UserCodeRunner.Work<T> work = local -> {
+        UserCodeRunner.Work<Supplier<T>> work = local -> {
             InboxRow row = new InboxRow(local, tables.inbox(), key, id, open.isEmpty());
             Optional<InboxRow.Seen> earlier = row.insert(retention);
             if (earlier.isPresent()) {
-                return duplicate.apply(earlier.get());
+                return () -> {
+                    row.requireComplete(earlier.get());
+                    return duplicate.apply(earlier.get());
+                };
             }
             purge.added(1);
-            return row.guard(connection -> first.run(row, connection));
+            T result = row.guard(connection -> first.run(row, connection));
+            return () -> result;
         };
-        return open.isPresent() ? transactions.callers().join(open.get(), CALL, work) : transactions.run(CALL, work);
+        // In a new transaction, a duplicate fails only after the commit. A rollback would let its ID expire.
+        return open.isPresent()
+                ? transactions
+                        .callers()
+                        .join(open.get(), CALL, local -> work.run(local).get())
+                : transactions.run(CALL, work).get();
     }
 
     private <T> T read(byte @Nullable [] result, String id, Codec<T> codec) {

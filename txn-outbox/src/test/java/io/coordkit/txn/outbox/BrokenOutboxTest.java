@@ -43,6 +43,8 @@ class BrokenOutboxTest {
         M11_MIXES_RECEIVERS("", ""),
         M12_FORGETS_RESULTS("SET result = \\?", "SET result = SUBSTRING(CAST(? AS VARBINARY) FROM 2)"),
         M13_PURGES_EVERY_ID("expires_ms <", "0 <"),
+        M13_IGNORES_DUPLICATES("GREATEST\\(expires_ms", "LEAST(expires_ms"),
+        M13_SHORTENS_THE_RETENTION("GREATEST\\(expires_ms", "GREATEST(0"),
         M14_READS_NO_RESULT_BACK("", "");
 
         private final String pattern;

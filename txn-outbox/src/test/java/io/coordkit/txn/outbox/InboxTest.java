@@ -89,6 +89,17 @@ class InboxTest extends Deliveries {
                 .withMessageContaining("Use another receiver");
     }
 
+    @Test
+    void duplicateThatFails_stillExtendsTheRetention() throws SQLException {
+        inbox.once("m1", connection -> {});
+        long soon = System.currentTimeMillis() + 3_600_000;
+        Database.run(pool, "UPDATE coordkit_inbox SET expires_ms = " + soon);
+
+        assertThatIllegalStateException().isThrownBy(() -> inbox.once("m1", Codec.text(), connection -> "second"));
+
+        assertThat(Database.run(pool, "SELECT expires_ms FROM coordkit_inbox")).isGreaterThan(soon);
+    }
+
     private String resultOfDuplicate(String own) throws SQLException {
         try (Connection other = pool.getConnection()) {
             other.setAutoCommit(false);
