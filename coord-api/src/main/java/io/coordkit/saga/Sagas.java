@@ -81,6 +81,10 @@ public interface Sagas extends AutoCloseable {
      * <p>Keep the transaction short. The signal's timeout, the saga's compensations and other senders of the same
      * signal all wait until it ends. A step that is running does not wait.
      *
+     * <p>On MySQL and MariaDB, Coordkit reads the saga on a second connection, so that it does not start your
+     * transaction's snapshot. If the pool is exhausted and has no reserved connection, it locks the saga's row instead.
+     * A running step then waits too.
+     *
      * @param transaction a connection to the database of the sagas, without auto-commit
      * @throws IllegalArgumentException as {@link #signal(String, SagaSignal, Object)}
      * @throws IllegalStateException as that method. Also if the connection has auto-commit, or leads to another database

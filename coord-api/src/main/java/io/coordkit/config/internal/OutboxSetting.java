@@ -34,7 +34,7 @@ public final class OutboxSetting {
     public static final Setting<Duration> INBOX_RETENTION = TABLE.duration("inbox-retention", "7d", "1s", "36500d")
             .help("How long an inbox remembers a message ID, to skip duplicates");
     public static final Setting<String> OTHER_SERVICES = TABLE.text("other-services", "text")
-            .unset("`refuse`, with [one exception](../production/upgrades.md#names-of-services)")
+            .unset("`refuse`")
             .range("`share`, `refuse`")
             .help("What this process does if a [service with another name](../production/service-names.md) has the"
                     + " same destination on these tables");

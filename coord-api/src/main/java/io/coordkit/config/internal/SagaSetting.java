@@ -41,7 +41,7 @@ public final class SagaSetting {
             .help("The concurrency limit for each participant and each external step in this process. Unless you set"
                     + " it, the limit grows while calls hang.");
     public static final Setting<String> OTHER_SERVICES = TABLE.text("other-services", "text")
-            .unset("`refuse`, with [one exception](../production/upgrades.md#names-of-services)")
+            .unset("`refuse`")
             .range("`share`, `refuse`")
             .help("What this process does if a [service with another name](../production/service-names.md) has the"
                     + " same saga on these tables");

@@ -6,6 +6,7 @@ import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.outbox.OutboxAdmin;
+import io.coordkit.outbox.internal.ApplicationInbox;
 import io.coordkit.spring.internal.CallTraces;
 import io.coordkit.spring.internal.MockedBeans;
 import org.springframework.beans.factory.annotation.Qualifier;
@@ -84,7 +85,8 @@ public final class OutboxAutoConfiguration {
     @ConditionalOnSingleCandidate(Outbox.class)
     Inbox coordkitInbox(Outbox outbox, Environment environment) {
         try {
-            Inbox inbox = outbox.inbox(environment.getProperty("spring.application.name", "application"));
+            String name = environment.getProperty("spring.application.name", "application");
+            Inbox inbox = outbox instanceof ApplicationInbox own ? own.inboxOfApplication(name) : outbox.inbox(name);
             return MockedBeans.orPlaceholder(inbox, Inbox.class, "Outbox");
         } catch (IllegalArgumentException e) {
             throw new ConfigurationException(

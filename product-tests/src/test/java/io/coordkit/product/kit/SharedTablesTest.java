@@ -20,7 +20,7 @@ class SharedTablesTest {
 
     @ParameterizedTest
     @EnumSource
-    void onNewTables_anotherServiceIsRefused_whileTheFirstRuns(Database kind) {
+    void anotherServiceIsRefused_alsoWhileTheFirstIsDown(Database kind) {
         try (Bookshop database = new Bookshop(kind)) {
             DataSource pool = database.pool;
             Coordkit shop = worker.on(pool).name("shop").open();
@@ -31,7 +31,7 @@ class SharedTablesTest {
                         "destination 'mail'");
                 worker.on(pool).open().close();
             }
-            worker.on(pool).name("store").open().close();
+            assertRefused(worker.on(pool).name("store"), "");
         }
     }
 

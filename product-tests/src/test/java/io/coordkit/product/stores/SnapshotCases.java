@@ -5,12 +5,17 @@ import static io.coordkit.product.fixtures.Bookshop.PACKER;
 import static io.coordkit.product.fixtures.Bookshop.STOCK;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.Coordkit;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.product.fixtures.Bookshop;
 import io.coordkit.product.fixtures.Database;
 import io.coordkit.saga.Saga;
+import io.coordkit.saga.SagaRun;
+import io.coordkit.saga.SagaSignal;
 import io.coordkit.saga.SagaStep;
+import io.coordkit.saga.Sagas;
+import io.coordkit.saga.SignalOutcome;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.RefusedException;
@@ -18,18 +23,28 @@ import io.coordkit.txn.saga.GuardedSagaParticipant;
 import io.coordkit.txn.tcc.TccSteps;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /**
  * At REPEATABLE READ, the first plain read fixes what all later ones see. If Coordkit made that read, code that then waits
  * for a row lock would miss the writes of the lock's previous holder.
  */
 abstract class SnapshotCases {
+    private static final SagaSignal<String> PAID = SagaSignal.named("paid", Codec.text());
+    private static final Saga<String> WAITING = Saga.named("payment", 1, Codec.text())
+            .step(SagaStep.<String, String>signal(PAID, Duration.ofHours(1), (step, text, paid) -> {}));
+
     private final Bookshop shop;
 
     /** By place, whether the application's first read has seen a commit from just before it. */
@@ -60,7 +75,11 @@ abstract class SnapshotCases {
     }
 
     private void afterCall(String place, LocalWork<String> call) throws Exception {
-        try (Connection connection = shop.pool.getConnection()) {
+        afterCall(shop.pool, place, call);
+    }
+
+    private void afterCall(DataSource pool, String place, LocalWork<String> call) throws Exception {
+        try (Connection connection = pool.getConnection()) {
             connection.setAutoCommit(false);
             call.run(connection, place);
             read(place, connection);
@@ -149,5 +168,65 @@ abstract class SnapshotCases {
             }
         }
         assertFresh("again");
+    }
+
+    /** With one connection, Coordkit has no second one for its reads. */
+    @ParameterizedTest
+    @ValueSource(ints = {12, 1})
+    void signals_startNoSnapshot_whateverTheirOutcome(int connections) throws Exception {
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setJdbcUrl(shop.pool.getJdbcUrl());
+            pool.setMaximumPoolSize(connections);
+            try (Coordkit kit = Coordkit.on(pool).saga(WAITING).open()) {
+                Sagas sagas = kit.sagas();
+                sagas.start(WAITING, "order", "text");
+                Map<String, SignalOutcome> outcomes = new HashMap<>();
+                for (String place : List.of("first", "repeat", "unknown", "started-here")) {
+                    afterCall(pool, place, (connection, id) -> {
+                        if (place.equals("started-here")) {
+                            sagas.start(connection, WAITING, id, "text");
+                        }
+                        String saga = place.equals("first") || place.equals("repeat") ? "order" : id;
+                        outcomes.put(place, sagas.signal(connection, saga, PAID, "5"));
+                    });
+                }
+                assertThat(outcomes)
+                        .containsEntry("first", SignalOutcome.ACCEPTED)
+                        .containsEntry("repeat", SignalOutcome.REPEATED)
+                        .containsEntry("unknown", SignalOutcome.NO_SUCH_SAGA)
+                        .containsEntry("started-here", SignalOutcome.ACCEPTED);
+            }
+        }
+        assertFresh("first", "repeat", "unknown", "started-here");
+    }
+
+    @Test
+    void aSignalForAnUnknownSaga_doesNotBlockItsStart() throws Exception {
+        try (Coordkit kit = Coordkit.on(shop.pool).saga(WAITING).open()) {
+            Sagas sagas = kit.sagas();
+            afterCall("unknown", (connection, id) -> {
+                assertThat(sagas.signal(connection, id, PAID, "5")).isEqualTo(SignalOutcome.NO_SUCH_SAGA);
+                assertThat(sagas.start(WAITING, id, "text").isNew()).isTrue();
+            });
+        }
+    }
+
+    @Test
+    void aCancel_startsNoSnapshot_alsoIfTheRowIsLocked() throws Exception {
+        try (Coordkit kit = Coordkit.on(shop.pool).saga(WAITING).open();
+                Connection other = shop.pool.getConnection()) {
+            SagaRun run = kit.sagas().start(WAITING, "order", "text");
+            afterCall(
+                    "free",
+                    (connection, why) -> assertThat(run.cancel(connection, why)).isTrue());
+            run.await(MAX_WAIT);
+            other.setAutoCommit(false);
+            Statements.on(other).execute("SELECT id FROM coordkit_saga FOR UPDATE");
+            afterCall(
+                    "locked",
+                    (connection, why) -> assertThat(run.cancel(connection, why)).isFalse());
+            other.rollback();
+        }
+        assertFresh("free", "locked");
     }
 }

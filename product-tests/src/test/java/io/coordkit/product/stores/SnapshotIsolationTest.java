@@ -32,7 +32,7 @@ class SnapshotIsolationTest {
             .step(SagaStep.<String, String>signal(PAID, Duration.ofHours(1), (step, text, paid) -> {}));
 
     @ParameterizedTest
-    @ValueSource(strings = {"inbox", "outbox", "signal", "cancel", "fence"})
+    @ValueSource(strings = {"inbox", "outbox", "cancel", "fence"})
     void aConflictInTheCallersTransaction_hasTheStandardState_andRemediesThatWork(String part) throws Exception {
         try (Bookshop shop = new Bookshop(Database.MARIADB);
                 Coordkit kit = Coordkit.on(shop.pool).saga(WAITING).open()) {
@@ -60,7 +60,6 @@ class SnapshotIsolationTest {
         return switch (part) {
             case "inbox" -> (connection, id) -> kit.inbox("pay").once(connection, id, same -> {});
             case "outbox" -> (connection, id) -> outbox.send(connection, "mail", id, Codec.text(), "text");
-            case "signal" -> (connection, id) -> kit.sagas().signal(connection, "waiting-" + id, PAID, "text");
             case "cancel" ->
                 (connection, id) ->
                         kit.sagas().find("waiting-" + id).orElseThrow().cancel(connection, "moved");

@@ -1,5 +1,6 @@
 package io.coordkit.txn.outbox;
 
+import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
 import io.coordkit.id.Uuids;
 import io.coordkit.internal.WorkGate;
@@ -17,6 +18,7 @@ import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.MessageWriter;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.outbox.OutboxAdmin;
+import io.coordkit.outbox.internal.ApplicationInbox;
 import io.coordkit.outbox.internal.MessageHeaders;
 import io.coordkit.outbox.internal.MessageLimits;
 import io.coordkit.txn.TxnException;
@@ -27,6 +29,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -43,7 +46,7 @@ import org.slf4j.LoggerFactory;
  * An outbox that is open: it writes messages, and owns a {@link MessageSender} for each of its destinations.
  * Thread-safe.
  */
-final class OpenOutbox implements Outbox, WorkGate.Owner, HealthSource {
+final class OpenOutbox implements Outbox, ApplicationInbox, WorkGate.Owner, HealthSource {
     private static final Logger log = LoggerFactory.getLogger(OpenOutbox.class);
 
     private final OutboxTables tables;
@@ -240,6 +243,23 @@ final class OpenOutbox implements Outbox, WorkGate.Owner, HealthSource {
     @Override
     public Inbox inbox(String receiver) {
         return new SqlInbox(MessageLimits.name("receiver", receiver), tables, transactions, retention, cleanup.inbox);
+    }
+
+    @Override
+    public Inbox inboxOfApplication(String name) {
+        Inbox inbox = inbox(name);
+        String anyId = "SELECT 1 FROM " + tables.inbox() + " WHERE receiver = ? LIMIT 1";
+        Optional<String> earlier = claims.claimReceiver(
+                name,
+                (session, receiver) ->
+                        session.first(row -> true, anyId, receiver).isPresent());
+        if (earlier.isPresent()) {
+            throw new ConfigurationException("The application '" + name + "' has an empty inbox, but its service has"
+                    + " stored message IDs as '" + earlier.get() + "'. Duplicates of those messages would take effect"
+                    + " again. If you have renamed the application, define a bean of type Inbox with outbox.inbox(\""
+                    + earlier.get() + "\"). If it is another application, give it a coordkit.name of its own");
+        }
+        return inbox;
     }
 
     @Override

@@ -35,7 +35,6 @@ record OutboxTables(
                 new ServiceClaims.Part(
                         "destination",
                         "coordkit.outbox.other-services",
-                        tables.beside(messages.table()).open(sql, "coordkit_outbox_claim", OutboxTables.class),
-                        messages.hasOriginMark()));
+                        tables.beside(messages.table()).open(sql, "coordkit_outbox_claim", OutboxTables.class)));
     }
 }

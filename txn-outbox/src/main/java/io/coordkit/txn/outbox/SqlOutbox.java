@@ -197,10 +197,9 @@ public final class SqlOutbox {
                     new CrashSuspects());
             UserCodeRunner work = new UserCodeRunner(client, framework);
             OutboxTransactions transactions = new OutboxTransactions(work, tables.dialect());
-            ServiceClaims claims = new ServiceClaims(tables.claims(), service, executor, client.threads(), lease);
+            ServiceClaims claims = new ServiceClaims(tables.claims(), service, executor);
             OpenOutbox outbox = new OpenOutbox(
                     tables, executor, parts, claims, transactions, started.hints(), inboxRetention, () -> {
-                        claims.close();
                         work.release();
                         executor.release();
                         afterClose.run();

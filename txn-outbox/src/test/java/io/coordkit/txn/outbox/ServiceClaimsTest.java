@@ -1,6 +1,5 @@
 package io.coordkit.txn.outbox;
 
-import static io.coordkit.testkit.Patiently.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -9,7 +8,6 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.jdbc.internal.claims.ServiceClaims;
 import io.coordkit.jdbc.internal.claims.ServiceClaims.Others;
 import io.coordkit.outbox.Outbox;
-import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -26,11 +24,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** Several services have destinations on the same tables. */
 @Tag("extended")
 class ServiceClaimsTest {
-    private static final Duration LONG = Duration.ofMinutes(1);
-
     private final Deque<Runnable> opened = new ArrayDeque<>();
     private final Warnings warnings = new Warnings(ServiceClaims.class);
-    private Duration lease = LONG;
 
     @AfterEach
     void close() {
@@ -46,7 +41,6 @@ class ServiceClaimsTest {
 
     private Outbox open(DataSource pool, String service, Others... others) {
         Outbox outbox = SqlOutbox.builder(pool)
-                .lease(lease)
                 .service(new ServiceClaims.Service(
                         Optional.of(service), Stream.of(others).findFirst()))
                 .open();
@@ -67,7 +61,7 @@ class ServiceClaimsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"H2", "MARIADB", "POSTGRESQL"})
-    void onlyTheSameDestinationUnderAnotherName_isRefused_untilTheLastProcessCloses(Database database) {
+    void onlyTheSameDestinationUnderAnotherName_isRefused_alsoWhileItsServiceIsDown(Database database) {
         DataSource pool = pool(database.create());
         List<Outbox> shops = List.of(open(pool, "shop"), open(pool, "shop"));
         Outbox billing = open(pool, "billing");
@@ -75,10 +69,13 @@ class ServiceClaimsTest {
         assertThat(gets(open(pool, "default", Others.REFUSE), "mail")).isTrue();
         assertThat(gets(billing, "Mail")).isTrue();
 
-        shops.get(0).close();
+        shops.forEach(Outbox::close);
         assertThat(gets(billing, "mail")).isFalse();
-        shops.get(1).close();
+        assertThat(gets(open(pool, "shop"), "mail")).isTrue();
+
+        assertThat(gets(open(pool, "billing", Others.SHARE), "mail")).isTrue();
         assertThat(gets(billing, "mail")).isTrue();
+        assertThat(gets(open(pool, "shop"), "mail")).isFalse();
     }
 
     @ParameterizedTest
@@ -94,24 +91,14 @@ class ServiceClaimsTest {
     }
 
     @Test
-    void aClaim_isRenewed_andExpiresWithItsProcess() {
-        lease = Duration.ofSeconds(1);
-        HikariDataSource dying = pool(Database.POSTGRESQL.create());
-        DataSource pool = pool(dying.getJdbcUrl());
-        gets(open(dying, "shop"), "mail");
-        String end = "SELECT MAX(until_ms) FROM coordkit_outbox_claim";
-        long first = Database.run(pool, end);
-        await("a renewal", LONG, () -> Database.run(pool, end) > first);
-
-        dying.close();
+    void theClaimOfAnEarlierRelease_countsUntilItsLeaseEnds() {
+        DataSource pool = pool(Database.H2.create());
         Outbox billing = open(pool, "billing");
-        await("the end of the claim", LONG, () -> gets(billing, "mail"));
-
-        // As after an outage of billing, during which the shop has started.
         Database.run(
-                pool,
-                "UPDATE coordkit_outbox_claim SET owner = 'other', service = 'shop', until_ms = 9e15 WHERE service = 'billing'");
-        warnings.await("'billing' and 'shop'");
+                pool, "INSERT INTO coordkit_outbox_claim VALUES ('a', 'mail', 'shop', 9e15), ('a', 'fax', 'shop', 1)");
+
+        assertThat(gets(billing, "mail")).isFalse();
+        assertThat(gets(billing, "fax")).isTrue();
     }
 
     @Test
@@ -119,18 +106,6 @@ class ServiceClaimsTest {
         DataSource pool = pool(Database.H2.create());
         assertThat(List.of("api", "worker")).allMatch(name -> gets(open(pool, name, Others.SHARE), "mail"));
         assertThat(gets(open(pool, "billing"), "mail")).isFalse();
-    }
-
-    @Test
-    void onTablesWithoutOriginMark_aCollisionWarns_unlessTheSettingRefuses() {
-        DataSource pool = pool(Database.H2.create());
-        Database.run(
-                pool,
-                "RUNSCRIPT FROM 'classpath:/io/coordkit/txn/outbox/tables/h2/R__coordkit_txn_outbox_001.sql';"
-                        + " ALTER TABLE coordkit_outbox DROP COLUMN origin_mark");
-        assertThat(List.of("api", "worker")).allMatch(name -> gets(open(pool, name), "mail"));
-        warnings.await("'worker' and 'api'", "destination 'mail'");
-        assertThat(gets(open(pool, "billing", Others.REFUSE), "mail")).isFalse();
     }
 
     @Test

@@ -49,14 +49,12 @@ record JoinedCancel(SagaEngine engine, RunHandle saga, String reason) {
         long began = System.nanoTime();
         for (int attempt = 1; ; attempt++) {
             Optional<SagaRow> locked = table.lockIfFree(sql, saga.id());
-            SagaRow row = saga.requireSame(
-                    locked.isPresent()
-                            ? locked
-                            : table.find(sql, saga.id())
-                                    .or(() -> engine.store.find(
-                                            saga.id()))); // the caller's snapshot may be older than the saga
-            if (locked.isPresent() || !row.isCancellable()) {
-                return row;
+            if (locked.isPresent()) {
+                return saga.requireSame(locked);
+            }
+            Optional<SagaRow> tooLate = readUnlocked(sql).filter(row -> !row.isCancellable());
+            if (tooLate.isPresent()) {
+                return tooLate.get();
             }
             if (System.nanoTime() - began > MAX_WAIT.toNanos()
                     || Thread.currentThread().isInterrupted()) {
@@ -66,5 +64,17 @@ record JoinedCancel(SagaEngine engine, RunHandle saga, String reason) {
             }
             WHILE_LOCKED.pause(attempt);
         }
+    }
+
+    /** On MySQL, a plain query would start the caller's snapshot. Empty if no other connection can read the row. */
+    private Optional<SagaRow> readUnlocked(Statements sql) throws SQLException {
+        SagaStore store = engine.store;
+        Optional<SagaRow> here = store.dialect().startsSnapshotAtFirstRead()
+                ? Optional.empty()
+                : store.sagas().find(sql, saga.id());
+        return here.isPresent() // the caller's snapshot may be older than the saga
+                ? Optional.of(saga.requireSame(here))
+                : store.besideCaller(other -> store.sagas().find(other, saga.id()))
+                        .map(saga::requireSame);
     }
 }

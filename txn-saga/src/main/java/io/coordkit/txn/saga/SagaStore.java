@@ -65,8 +65,7 @@ record SagaStore(
                     new ServiceClaims.Part(
                             "saga",
                             "coordkit.sagas.other-services",
-                            tables.beside(sagas).open(sql, "coordkit_saga_claim", SqlSagas.class),
-                            found.hasOriginMark()),
+                            tables.beside(sagas).open(sql, "coordkit_saga_claim", SqlSagas.class)),
                     sagas,
                     Hints.open(client, sql, sagas));
         };
@@ -105,15 +104,18 @@ record SagaStore(
      */
     SagaRow insertForCaller(Statements sql, SagaRow row) throws SQLException {
         boolean readsHere = !dialect.startsSnapshotAtFirstRead();
-        Optional<SagaRow> first = !readsHere && executor.isIndependent() ? findIfAnswering(row.id()) : Optional.empty();
+        Optional<SagaRow> first = !readsHere && executor.isIndependent() // otherwise the insert finds it
+                ? besideCaller(other -> sagas.find(other, row.id())).flatMap(found -> found)
+                : Optional.empty();
         return first.isPresent() ? first.get() : insertInTransaction(sql, row, readsHere);
     }
 
-    private Optional<SagaRow> findIfAnswering(String id) {
+    /** Reads on a second connection, while the caller holds one. Empty if callers hold them all, or after a failure. */
+    <T> Optional<T> besideCaller(SqlExecutor.Work<T> read) {
         try {
-            return find(id);
+            return executor.isIndependent() || !executor.isPoolExhausted() ? Optional.of(call(read)) : Optional.empty();
         } catch (BackendUnreachableException e) {
-            return Optional.empty(); // the insert finds it too
+            return Optional.empty();
         }
     }
 

@@ -5,6 +5,7 @@ import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.RowUpdate;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.SqlSession;
 import java.nio.charset.StandardCharsets;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -150,6 +151,15 @@ final class SagaTable {
 
     Optional<SagaRow> find(Statements sql, String id) throws SQLException {
         return select(sql, true, " WHERE id = ?", id).stream().findFirst();
+    }
+
+    /** Whether the saga exists, also in a transaction that has not committed. Only for MySQL. Takes no lock. */
+    boolean existsUncommitted(SqlSession sql, String id) throws SQLException {
+        return sql.inTransaction(() -> {
+            sql.execute("SET TRANSACTION ISOLATION LEVEL READ UNCOMMITTED"); // for this transaction only
+            return sql.first(row -> true, "SELECT id FROM " + table + " WHERE id = ?", id)
+                    .isPresent();
+        });
     }
 
     /** @param withData false to leave input and results empty */

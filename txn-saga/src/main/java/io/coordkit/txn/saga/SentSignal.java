@@ -1,6 +1,7 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.SqlSession;
 import io.coordkit.jdbc.internal.notify.Hint;
 import io.coordkit.saga.SagaSignal;
 import io.coordkit.saga.SignalOutcome;
@@ -17,7 +18,8 @@ import org.jspecify.annotations.Nullable;
  * One signal on its way to a slot. Not thread-safe.
  *
  * <p>It reads the saga's row, but never locks or writes it. That would roll back a running step, or deadlock with it. The
- * row may be out of date, which is safe: an abort is final, and so is the point after which a saga cannot abort.
+ * row may be out of date, which is safe: an abort is final, and so is the point after which a saga cannot abort. Only on
+ * MySQL, a caller that cannot get a second connection locks the row, because it has no other way to read it.
  */
 final class SentSignal {
     private final SagaEngine engine;
@@ -38,15 +40,63 @@ final class SentSignal {
         this.value = new SignalValue<>(signal, value);
     }
 
+    /** How a sender reads the slot before it writes. */
+    private interface SlotReader {
+        Optional<WaitSlot> read(SagaRow saga, int step) throws SQLException;
+    }
+
     /** Works in a transaction, and in auto-commit mode. */
     SignalOutcome store(Statements sql) throws SQLException {
-        Optional<SagaRow> found = engine.store.sagas().select(sql, false, " WHERE id = ?", id).stream()
+        return storeAfterReading(sql, "");
+    }
+
+    /**
+     * On MySQL, a plain query would start the caller's snapshot, perhaps before the caller takes its locks. So another
+     * connection reads the saga and its slot.
+     */
+    SignalOutcome storeForCaller(Statements sql) throws SQLException {
+        SagaStore store = engine.store;
+        if (!store.dialect().startsSnapshotAtFirstRead()) {
+            return store(sql);
+        }
+        Optional<Sighting> seen = store.besideCaller(this::look);
+        if (seen.isEmpty()) {
+            return storeAfterReading(sql, " FOR UPDATE");
+        }
+        if (seen.get().isStarting()) { // the lock is free only if this transaction has started the saga
+            return storeAfterReading(sql, " FOR UPDATE" + store.sagas().skipLocked);
+        }
+        return store(sql, seen.get().saga(), (saga, step) -> seen.get().slot());
+    }
+
+    /** @param isStarting whether only an open transaction has the saga */
+    private record Sighting(Optional<SagaRow> saga, Optional<WaitSlot> slot, boolean isStarting) {}
+
+    private Sighting look(SqlSession other) throws SQLException {
+        Optional<SagaRow> saga = find(other, "");
+        if (saga.isEmpty()) {
+            // A locking read of a missing saga would lock a gap, and so block the starts of other sagas.
+            return new Sighting(saga, Optional.empty(), engine.store.sagas().existsUncommitted(other, id));
+        }
+        int step = saga.get().start.steps().indexOf(signal.name());
+        return new Sighting(saga, engine.store.waits().find(other, saga.get(), step, false), false);
+    }
+
+    private Optional<SagaRow> find(Statements sql, String lock) throws SQLException {
+        return engine.store.sagas().select(sql, false, " WHERE id = ?" + lock, id).stream()
                 .findFirst();
+    }
+
+    private SignalOutcome storeAfterReading(Statements sql, String lock) throws SQLException {
+        return store(sql, find(sql, lock), (saga, step) -> engine.store.waits().find(sql, saga, step, !lock.isEmpty()));
+    }
+
+    private SignalOutcome store(Statements sql, Optional<SagaRow> found, SlotReader slots) throws SQLException {
         if (found.isEmpty()) {
             return SignalOutcome.NO_SUCH_SAGA;
         }
         try {
-            return store(sql, found.get(), stepOf(found.get()));
+            return store(sql, found.get(), stepOf(found.get()), slots);
         } catch (SQLException e) {
             throw SagaStore.explained(
                     e,
@@ -91,7 +141,7 @@ final class SentSignal {
         }
     }
 
-    private SignalOutcome store(Statements sql, SagaRow saga, int step) throws SQLException {
+    private SignalOutcome store(Statements sql, SagaRow saga, int step, SlotReader slots) throws SQLException {
         WaitTable waits = engine.store.waits();
         boolean isEarly = saga.isGoingForward()
                 && saga.start.steps().get(step).waiting() == StepList.Waiting.BARE_SIGNAL
@@ -103,7 +153,7 @@ final class SentSignal {
                 && fill(sql, saga, step)) {
             return SignalOutcome.ACCEPTED;
         }
-        Optional<WaitSlot> slot = waits.find(sql, saga, step, false);
+        Optional<WaitSlot> slot = slots.read(saga, step);
         if (slot.filter(WaitSlot::isOpen).isPresent()) {
             if (!saga.isGoingForward()) {
                 // Another sender may have seen the saga before its abort. Only the slot can decide between the two.

@@ -177,15 +177,7 @@ public final class SqlSagas {
                     context.framework());
             SagaEngine engine = new SagaEngine(store, options, observer);
             engine.start();
-            return new StandardSagas(
-                    engine,
-                    new ServiceClaims(
-                            store.claims(),
-                            service,
-                            store.executor(),
-                            store.client().threads(),
-                            lease),
-                    afterClose);
+            return new StandardSagas(engine, new ServiceClaims(store.claims(), service, store.executor()), afterClose);
         }
 
         /**

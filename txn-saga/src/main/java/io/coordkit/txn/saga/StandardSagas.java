@@ -25,7 +25,6 @@ import org.jspecify.annotations.Nullable;
 /** Registers definitions, starts sagas and sends signals. Thread-safe. */
 final class StandardSagas implements Sagas, WorkGate.Owner {
     private final SagaEngine engine;
-    private final ServiceClaims claims;
     private final Runnable afterClose;
 
     private final SagaRegistry registry;
@@ -35,7 +34,6 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
 
     StandardSagas(SagaEngine engine, ServiceClaims claims, Runnable afterClose) {
         this.engine = engine;
-        this.claims = claims;
         this.registry = new SagaRegistry(engine, claims);
         this.afterClose = afterClose;
     }
@@ -167,7 +165,7 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     }
 
     private SignalOutcome signalIn(Connection transaction, SentSignal sent) throws SQLException {
-        SignalOutcome outcome = engine.transactions.store(transaction, sent.toString(), sent::store);
+        SignalOutcome outcome = engine.transactions.store(transaction, sent.toString(), sent::storeForCaller);
         if (outcome.equals(SignalOutcome.ACCEPTED)) {
             engine.transactions.afterCommit(transaction, sent::wakeSaga);
         }
@@ -194,7 +192,6 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     @Override
     public void close() {
         if (engine.close()) {
-            claims.close();
             afterClose.run();
         }
     }
