@@ -153,8 +153,8 @@ final class AllComponents implements AutoCloseable {
                 .set("coordkit.ids.event.type", "snowflake")
                 .set("coordkit.ids.event.window", "500ms")
                 .set("coordkit.ids.event.patience", "1m")
-                .set("coordkit.two-phase.databases.a.jdbc-url", url)
-                .set("coordkit.two-phase.databases.b.jdbc-url", otherUrl)
+                .set("coordkit.two-phase.databases.a.jdbc-url", forXa(url))
+                .set("coordkit.two-phase.databases.b.jdbc-url", forXa(otherUrl))
                 .set("coordkit.sagas.poll-interval", "100ms")
                 .set("coordkit.outbox.poll-interval", "100ms")
                 .participant(STOCK, Bookshop.stock())
@@ -258,6 +258,11 @@ final class AllComponents implements AutoCloseable {
         assertThat(effects("seated")).isEqualTo(orders.size());
     }
 
+    /** Two-phase commit rejects a row limit. */
+    private static String forXa(String url) {
+        return url.replace("&maxRows=1", "");
+    }
+
     private void twoPhase(Coordkit kit, String what) throws Exception {
         for (int round = 0; round < ROUNDS; round++) {
             kit.twoPhase()
@@ -279,7 +284,7 @@ final class AllComponents implements AutoCloseable {
 
     private void xaParticipant() {
         try (XaParticipant<String> ledger = XaParticipant.on(
-                        XaDatabase.of("ledger", Database.xa(url)),
+                        XaDatabase.of("ledger", Database.xa(forXa(url))),
                         LEDGER,
                         (step, entry) -> note(step.handle().getConnection(), entry))
                 .asks("shop", inquiry -> CompletableFuture.completedStage(new InquiryReply.Undecided()))

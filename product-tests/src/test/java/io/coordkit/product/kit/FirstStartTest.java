@@ -1,7 +1,9 @@
 package io.coordkit.product.kit;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.ConfigurationException;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitSetup;
 import io.coordkit.product.fixtures.Database;
@@ -77,9 +79,11 @@ class FirstStartTest {
 
     @ParameterizedTest
     @CsvSource({"POSTGRESQL, prepareThreshold=-1, prepareThreshold=1", "MARIADB, maxRows=1000, maxRows=-1"})
-    void harmfulOptionOfTheDriver_isNamedOnce(Database kind, String harmful, String harmless) {
-        assertThat(logOfStart(withLocksAndTwoPhase(kind.createUrl() + "&" + harmful)))
-                .containsOnlyOnce(harmful);
+    void harmfulOptionOfTheDriver_isRejected(Database kind, String harmful, String harmless) {
+        CoordkitSetup setup = withLocksAndTwoPhase(kind.createUrl() + "&" + harmful);
+        assertThatThrownBy(setup::open)
+                .isInstanceOf(ConfigurationException.class)
+                .hasMessageContaining(harmful);
         assertThat(logOfStart(withLocksAndTwoPhase(kind.createUrl() + "&" + harmless)))
                 .doesNotContain("prepareThreshold", "maxRows", "does not support");
     }

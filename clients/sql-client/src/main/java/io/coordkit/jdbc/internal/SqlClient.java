@@ -119,7 +119,7 @@ public final class SqlClient {
             String url = String.valueOf(session.connection().getMetaData().getURL());
             sameDatabase.add(url);
             String location = JdbcUrl.place(url);
-            UnsupportedSetups.warn(session, location);
+            UnsupportedSetups.check(session, location);
             session.dialect().requireDurable(session, location, this::warnOnce);
             Optional<String> chosen = schema.isPresent() ? schema : lostSchema(session);
             TableCatalog tables = chosen.isPresent()

@@ -1,5 +1,6 @@
 package io.coordkit.jdbc.internal.source;
 
+import io.coordkit.ConfigurationException;
 import io.coordkit.internal.sql.DriverTypes;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
@@ -9,7 +10,7 @@ import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Warns of servers and options of drivers with which Coordkit may start, but does not work reliably. Thread-safe. */
+/** Finds servers and options of drivers with which Coordkit does not work reliably. Thread-safe. */
 public final class UnsupportedSetups {
     private static final Logger log = LoggerFactory.getLogger(UnsupportedSetups.class);
 
@@ -56,8 +57,9 @@ public final class UnsupportedSetups {
      * may fail on such a server.
      *
      * @param location the database's URL, without secrets
+     * @throws ConfigurationException for an option of the driver that breaks Coordkit's statements
      */
-    public static void warn(Statements sql, String location) throws SQLException {
+    public static void check(Statements sql, String location) throws SQLException {
         // The driver's metadata would not do: CockroachDB reports a plain version of PostgreSQL at the login.
         String version = answerOr("", () -> sql.dialect().serverVersion(sql));
         for (Lookalike each : Lookalike.values()) {
@@ -67,9 +69,9 @@ public final class UnsupportedSetups {
             }
         }
         if (answerOr(false, () -> forcesBinaryTransfer(sql))) {
-            warnOnce("The connections to database " + location + " have prepareThreshold=-1. With that value, pgjdbc"
-                    + " mixes up the results of statements that are sent together, so deliveries of messages and other"
-                    + " background work can fail. Set prepareThreshold=1 instead");
+            throw new ConfigurationException("The connections to database " + location + " have prepareThreshold=-1."
+                    + " With that value, pgjdbc mixes up the results of statements that are sent together, so no message"
+                    + " would be delivered. Set prepareThreshold=1 instead");
         }
     }
 

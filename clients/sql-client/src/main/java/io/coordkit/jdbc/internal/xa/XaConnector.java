@@ -1,5 +1,6 @@
 package io.coordkit.jdbc.internal.xa;
 
+import io.coordkit.ConfigurationException;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements.Call;
@@ -75,21 +76,19 @@ public final class XaConnector {
                             + " connectTimeout",
                     database);
         }
-        warnOfRowLimit(session);
-        UnsupportedSetups.warn(session, JdbcUrl.place(url));
+        requireNoRowLimit(session);
+        UnsupportedSetups.check(session, JdbcUrl.place(url));
         session.dialect().requireDurable(session, JdbcUrl.place(url), log::warn);
         ownWrites = session.dialect().traits(session).ownWrites();
     }
 
     /** Connector/J lists the prepared branches with a statement of its own, whose limit Coordkit cannot lift. */
-    private void warnOfRowLimit(XaSession session) throws SQLException {
+    private void requireNoRowLimit(XaSession session) throws SQLException {
         try (Statement statement = session.connection().createStatement()) {
             if (statement.getMaxRows() > 0) {
-                log.warn(
-                        "The data source of database '{}' has maxRows={}. Recovery sees only that many prepared"
-                                + " branches of the server, so others can keep their rows locked. Remove maxRows",
-                        database,
-                        statement.getMaxRows());
+                throw new ConfigurationException("The data source of database '" + database + "' has maxRows="
+                        + statement.getMaxRows() + ". Recovery would see only that many prepared branches of the"
+                        + " server, so others could keep their rows locked. Remove maxRows");
             }
         }
     }
