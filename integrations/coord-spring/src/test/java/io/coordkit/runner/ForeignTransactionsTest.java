@@ -10,7 +10,6 @@ import com.baomidou.dynamic.datasource.tx.LocalTxUtil;
 import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.sagas.SmallApplication;
-import io.coordkit.spring.Warnings;
 import io.coordkit.testkit.server.CoordkitServers;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.outbox.SqlOutbox;
@@ -193,7 +192,7 @@ class ForeignTransactionsTest {
             readOnlyJtaStaysInsideWork(
                     context.getBean(Tcc.class), context.getBean(Outbox.class).inbox("reads"), caller, jdbc);
             refusesLocalTransactionInsideJta(context.getBean(Outbox.class), caller, jdbc);
-            onlyWarnsOnAPoolOutsideOfJta(caller);
+            refusesJtaAlsoOnAPoolOutsideOfJta(caller);
         } finally {
             pool.close();
             atomikos.close();
@@ -253,17 +252,13 @@ class ForeignTransactionsTest {
         assertThat(changed(jdbc)).containsExactlyInAnyOrder("caller", "once");
     }
 
-    private static void onlyWarnsOnAPoolOutsideOfJta(TransactionTemplate jta) {
-        try (Warnings warnings = new Warnings("io.coordkit.spring.internal.transaction.JtaTransactions");
-                Outbox local = SqlOutbox.builder(new DriverManagerDataSource(Server.POSTGRESQL.create()))
-                        .open()) {
-            for (int call = 0; call < 2; call++) {
-                assertThat(catchThrowable(() -> local.inTransaction(connection -> jta.execute(status -> true))))
-                        .isNull();
-            }
+    private static void refusesJtaAlsoOnAPoolOutsideOfJta(TransactionTemplate jta) {
+        try (Outbox local = SqlOutbox.builder(new DriverManagerDataSource(Server.POSTGRESQL.create()))
+                .open()) {
+            assertThat(catchThrowable(() -> local.inTransaction(connection -> jta.execute(status -> true))))
+                    .hasMessageContaining("would commit on its own");
             jta.executeWithoutResult(status -> assertThat(catchThrowable(() -> local.inTransaction(connection -> true)))
                     .isNull());
-            assertThat(warnings.texts()).singleElement().asString().contains("commits on its own");
         }
     }
 }

@@ -11,7 +11,6 @@ import io.coordkit.spring.OnCancel;
 import io.coordkit.spring.OnConfirm;
 import io.coordkit.spring.OnTry;
 import io.coordkit.spring.Participant;
-import io.coordkit.spring.Warnings;
 import io.coordkit.testkit.server.CoordkitServers;
 import java.util.List;
 import java.util.Map;
@@ -86,17 +85,22 @@ class LateRoutingTest {
 
     @ParameterizedTest
     @EnumSource(names = {"POSTGRESQL", "MARIADB"})
-    void routeToAnotherSchema_worksWithQualifiedNames_andWarnsOnce(Server server) {
+    void routeToAnotherSchema_worksOnlyWithQualifiedNames(Server server) {
         String url = server.create();
         String schema = "prices_" + UUID.randomUUID().toString().substring(0, 8);
         south.setJdbcUrl(
                 server == Server.POSTGRESQL
                         ? url + "&currentSchema=" + schema
                         : url.replaceFirst("/\\w+\\?", "/" + schema + "?"));
-        try (Shop shop = shop(Stack.JDBC, server, url);
-                Warnings warnings = new Warnings("io.coordkit.jdbc.internal.runner.LateRouting")) {
+        try (Shop shop = shop(Stack.JDBC, server, url)) {
             shop.outside.execute("CREATE SCHEMA " + schema);
             shop.outside.execute("CREATE TABLE " + schema + ".account AS SELECT 1900 AS cents");
+            String returns = server == Server.POSTGRESQL ? "() RETURNS INT RETURN " : "() RETURNS INT NO SQL RETURN ";
+            shop.outside.execute("CREATE FUNCTION tax" + returns + 19);
+            shop.outside.execute("CREATE FUNCTION " + schema + ".tax" + returns + 7);
+            shop.outside.execute("CREATE SEQUENCE invoice");
+            shop.outside.execute("CREATE SEQUENCE " + schema + ".invoice");
+            String next = server == Server.POSTGRESQL ? "SELECT nextval('%s')" : "SELECT NEXT VALUE FOR %s";
             JdbcTemplate jdbc = new JdbcTemplate(shop.source);
             String price = "SELECT cents FROM " + schema + ".account";
 
@@ -107,15 +111,17 @@ class LateRoutingTest {
                                         assertThat(jdbc.queryForObject(price, Integer.class))
                                                 .isEqualTo(1900);
                                         jdbc.update("UPDATE " + schema + ".account SET cents = 2000");
+                                        jdbc.execute("SELECT abs(" + schema + ".tax())");
+                                        jdbc.execute(next.formatted(schema + ".invoice"));
                                     }))
                                     .isNull());
-            new Cell(shop, Place.OWN_WRITES)
-                    .assertFails(
-                            "routes the DataSource",
-                            connection -> Tenancy.as("south", () -> jdbc.execute("SELECT * FROM account")));
+            for (String bare : List.of("SELECT * FROM account", "SELECT tax()", next.formatted("invoice"))) {
+                new Cell(shop, Place.OWN_WRITES)
+                        .assertFails(
+                                "routes the DataSource", connection -> Tenancy.as("south", () -> jdbc.execute(bare)));
+            }
 
             assertThat(shop.outside.queryForObject(price, Integer.class)).isEqualTo(2000);
-            assertThat(warnings.texts()).singleElement().asString().contains("Qualify all");
         }
     }
 

@@ -6,19 +6,20 @@ import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.SameDatabase;
 import io.coordkit.jdbc.internal.SqlClient;
 import java.sql.Connection;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.Collections;
+import java.util.HashSet;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.WeakHashMap;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Rejects a statement for which the application's code has chosen another database, as a routing aspect does. The
@@ -34,14 +35,11 @@ final class LateRouting {
             "This code routes the DataSource to another database or schema, for example by @DS. But its"
                     + " transaction has already begun in the database with Coordkit's tables, so the statement would run there."
                     + " Use a participant with a DataSource and a transaction manager for that other database. For another"
-                    + " schema, qualify the names of the tables instead";
+                    + " schema, qualify the names of tables, sequences and functions instead";
 
     private static final Pattern SCHEMA = Pattern.compile("[?&]currentSchema=([^&,]*)");
 
-    private static final Logger log = LoggerFactory.getLogger(LateRouting.class);
-
     private final SqlClient client;
-    private final AtomicBoolean hasWarned = new AtomicBoolean();
 
     private final Map<DataSource, Route> accepted = Collections.synchronizedMap(new WeakHashMap<>());
 
@@ -51,12 +49,14 @@ final class LateRouting {
      * @param allowsWrites whether its writes may too
      * @param hasOtherCatalog whether it has another default database on MySQL, where a database is a schema
      * @param schema that of a session, which the pool's settings may have changed
+     * @param functions the stored functions of that schema, in upper case
      */
     private record Route(
             boolean allowsWrites,
             boolean hasOtherCatalog,
             String schemaInUrl,
-            @Nullable String schema) {}
+            @Nullable String schema,
+            Set<String> functions) {}
 
     LateRouting(SqlClient client) {
         this.client = client;
@@ -84,19 +84,7 @@ final class LateRouting {
         if (route == null) {
             return false;
         }
-        if (hasSameSchema(own.connection(), route)) {
-            return true;
-        }
-        if (UnqualifiedNames.areIn(text)) {
-            return false;
-        }
-        if (!hasWarned.getAndSet(true)) {
-            log.warn(
-                    "Code in a transaction of Coordkit routes the DataSource to another schema, for example by @DS. The"
-                            + " route has no effect, because the transaction already has its connection. Qualify all"
-                            + " tables, sequences and functions with their schema, and remove the route");
-        }
-        return true;
+        return hasSameSchema(own.connection(), route) || !UnqualifiedNames.areIn(text, route.functions());
     }
 
     /** Empty if the pool leads to another database. */
@@ -112,7 +100,7 @@ final class LateRouting {
             if (writes) { // a read must not fail because a replica is down
                 throw e;
             }
-            route = Optional.of(new Route(false, false, schemaInUrl(own.connection()), null));
+            route = Optional.of(new Route(false, false, schemaInUrl(own.connection()), null, Set.of()));
         }
         route.ifPresent(found -> accepted.put(pool, found));
         return route;
@@ -126,7 +114,18 @@ final class LateRouting {
         boolean hasOtherCatalog = !fits && !isReplica(own, other);
         return hasOtherCatalog && !reachesCatalog(own, other, writes)
                 ? Optional.empty()
-                : Optional.of(new Route(writes, hasOtherCatalog, schemaInUrl(other), other.getSchema()));
+                : Optional.of(
+                        new Route(writes, hasOtherCatalog, schemaInUrl(other), other.getSchema(), functionsOf(other)));
+    }
+
+    private static Set<String> functionsOf(Connection other) throws SQLException {
+        Set<String> names = new HashSet<>();
+        try (ResultSet rows = other.getMetaData().getFunctions(other.getCatalog(), other.getSchema(), "%")) {
+            while (rows.next()) {
+                names.add(rows.getString("FUNCTION_NAME").toUpperCase(Locale.ROOT));
+            }
+        }
+        return names;
     }
 
     /** Whether a qualified name reaches the other connection's database, or for a read one with the same name. */

@@ -1,11 +1,12 @@
 package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.sql.SqlText;
+import java.util.Set;
 import java.util.regex.Pattern;
 
 /**
- * Finds tables and procedures that a statement names without their schema, so that its meaning depends on the
- * connection's default schema. This is no parser: it may miss a name, for example that of a function.
+ * Finds tables, sequences and routines that a statement names without their schema, so that its meaning depends on the
+ * connection's default schema. This is no parser: it may miss a name, for example that of a type.
  */
 final class UnqualifiedNames {
     private static final String NAME = "(?:[\\p{L}_][\\p{L}\\w$]*+|'\\w*+')";
@@ -22,7 +23,24 @@ final class UnqualifiedNames {
     /** These words have the same meaning in every schema. */
     private static final Pattern GLOBAL = Pattern.compile("DUAL|LATERAL|PG_\\w+");
 
+    /** A quoted name with a schema is no single word, so {@link SqlText} has emptied it. */
+    private static final Pattern SEQUENCE = Pattern.compile(
+            "\\b(?:(?:NEXT|CURR|SET|LAST)VAL ?\\( ?|(?:NEXT|PREVIOUS) VALUE FOR )(?!'')" + NAME + "(?! ?[.(])");
+
+    private static final Pattern CALL = Pattern.compile("(?<![\\p{L}\\w$.']|\\. )(" + NAME + ") ?\\(");
+
     private UnqualifiedNames() {}
+
+    /** @param functions the names that count as stored functions, in upper case. All others may be built in */
+    static boolean areIn(SqlText text, Set<String> functions) {
+        return areIn(text)
+                || text.statements().stream()
+                        .anyMatch(statement -> SEQUENCE.matcher(statement).find()
+                                || CALL.matcher(statement)
+                                        .results()
+                                        .anyMatch(call ->
+                                                functions.contains(call.group(1).replace("'", ""))));
+    }
 
     static boolean areIn(SqlText text) {
         return text.statements().stream()

@@ -12,13 +12,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -36,8 +33,6 @@ import org.springframework.util.ClassUtils;
  * {@code jakarta.transaction-api}.
  */
 final class JtaTransactions {
-    private static final Logger log = LoggerFactory.getLogger(JtaTransactions.class);
-
     private static final String INSIDE_WORK =
             "A JTA transaction is not allowed in a transaction that Coordkit runs, because it"
                     + " would commit on its own. Use the connection that Coordkit passes, or a JdbcTemplate outside of"
@@ -75,12 +70,22 @@ final class JtaTransactions {
         }
     }
 
-    /** Keeps JTA out of a transaction on a data source that {@link #mayEnlist}. */
-    static void exclude(BoundResources duringWork, DataSource source, ApplicationFramework.Transaction transaction) {
-        duringWork.replace(Exclusion.class, new Exclusion(DataSourceKeys.of(source), transaction));
+    /**
+     * Keeps JTA out of a transaction, if the application uses JTA.
+     *
+     * @param enlisting the transaction's data source, if it {@link #mayEnlist}
+     */
+    static void exclude(
+            BoundResources duringWork, @Nullable DataSource enlisting, ApplicationFramework.Transaction transaction) {
+        if (managers().findAny().isPresent()) {
+            Optional<DataSource> source = Optional.ofNullable(enlisting)
+                    .map(DataSourceKeys::of)
+                    .or(() -> Exclusion.current().flatMap(Exclusion::enlisting));
+            duringWork.replace(Exclusion.class, new Exclusion(source, transaction));
+        }
     }
 
-    private record Exclusion(DataSource source, ApplicationFramework.Transaction transaction) {
+    private record Exclusion(Optional<DataSource> enlisting, ApplicationFramework.Transaction transaction) {
         static Optional<Exclusion> current() {
             return Optional.ofNullable((Exclusion) TransactionSynchronizationManager.getResource(Exclusion.class));
         }
@@ -93,7 +98,7 @@ final class JtaTransactions {
          * Even a query would enlist Coordkit's connection, and JTA would then commit the earlier writes. So until the
          * read-only transaction ends, Spring lends a connection whose calls suspend that transaction.
          */
-        void keepConnectionOutUntilEnd() {
+        static void keepConnectionOutUntilEnd(DataSource source) {
             BoundResources hidden = new BoundResources();
             if (BoundResources.peek(source) instanceof ConnectionHolder holder) {
                 hidden.replace(source, new ThreadBoundConnection(outsideJta(Connection.class, holder.getConnection())));
@@ -145,16 +150,11 @@ final class JtaTransactions {
         });
     }
 
-    /**
-     * Returns a listener that rejects a writing transaction of this manager for JTA inside one of Coordkit. If
-     * Coordkit's pool is outside of JTA, the transaction is meant for other resources, and the listener only warns
-     * once.
-     */
+    /** Returns a listener that rejects a writing transaction of this manager for JTA inside one of Coordkit. */
     static Optional<TransactionExecutionListener> listenerFor(PlatformTransactionManager candidate) {
         if (!(candidate instanceof JtaTransactionManager)) {
             return Optional.empty();
         }
-        AtomicBoolean hasWarned = new AtomicBoolean();
         return Optional.of(new TransactionExecutionListener() {
             @Override
             public void beforeBegin(TransactionExecution next) {
@@ -162,19 +162,12 @@ final class JtaTransactions {
                     return;
                 }
                 Exclusion.current().ifPresent(Exclusion::refuse);
-                if (ThreadBoundConnection.isBound() && !hasWarned.getAndSet(true)) {
-                    log.warn(
-                            "The JTA transaction '{}' begins inside a step or own writes. It commits on its own, also if"
-                                    + " they fail. Write through their connection, or with a JdbcTemplate outside of"
-                                    + " @Transactional",
-                            next.getTransactionName());
-                }
             }
 
             @Override
             public void afterBegin(TransactionExecution begun, @Nullable Throwable failure) {
                 if (failure == null && TransactionSynchronizationManager.isSynchronizationActive()) {
-                    Exclusion.current().ifPresent(Exclusion::keepConnectionOutUntilEnd);
+                    Exclusion.current().flatMap(Exclusion::enlisting).ifPresent(Exclusion::keepConnectionOutUntilEnd);
                 }
             }
         });

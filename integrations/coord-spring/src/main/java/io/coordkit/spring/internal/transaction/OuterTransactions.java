@@ -197,7 +197,7 @@ final class OuterTransactions implements AutoCloseable {
 
     /** Rejects each use of the outer resources that the new transaction has not replaced, and of JTA. */
     void refuseUse(BoundResources duringWork, ApplicationFramework.Transaction transaction) {
-        if (enlisting != null) {
+        if (HAS_JTA) {
             JtaTransactions.exclude(duringWork, enlisting, transaction);
         }
         long databases = resources.values().stream()

@@ -36,12 +36,6 @@ final class ThreadBoundConnection extends ConnectionHolder {
                 .forEach(twin -> bound.replace(twin, joinable(DataSourceKeys.toBind(twin, lent))));
     }
 
-    /** Whether this thread runs such a transaction. */
-    static boolean isBound() {
-        return TransactionSynchronizationManager.getResourceMap().values().stream()
-                .anyMatch(ThreadBoundConnection.class::isInstance);
-    }
-
     /** Whether a manager that has joined wants a rollback. */
     static boolean isAnyRollbackOnly() {
         return TransactionSynchronizationManager.getResourceMap().values().stream()
