@@ -129,6 +129,14 @@ public interface ApplicationFramework {
     default void markRollbackOnly(DataSource source, Connection connection) {}
 
     /**
+     * Returns this thread's open transaction, if a TCC coordinator must roll it back after an abort. Spring returns
+     * none, because its starter wraps the coordinator.
+     */
+    default Optional<Caller> caller() {
+        return Optional.empty();
+    }
+
+    /**
      * Unbinds the handles of each {@link JoiningSource} from this thread, at the end of a two-phase body.
      *
      * @param flushes whether to send delayed writes first
@@ -259,6 +267,14 @@ public interface ApplicationFramework {
         /** Resumes the transactions and sessions, and refreshes their outdated entities. */
         @Override
         void close();
+    }
+
+    /** A transaction of the application. Two objects for one transaction are equal. */
+    interface Caller {
+        boolean isRollbackOnly();
+
+        /** Does nothing if the transaction has ended. */
+        void setRollbackOnly();
     }
 
     /** A data source, or the steps of a participant, that bring their framework with a chosen transaction manager. */

@@ -89,7 +89,8 @@ final class JtaAttempt {
         if (begun.getStatus() == Status.STATUS_MARKED_ROLLBACK) {
             throw new TxnException(
                     "The code has returned, but its JTA transaction is rollback-only. Probably it has caught"
-                            + " an exception of JPA or of a @Transactional method. Let that exception pass",
+                            + " an exception of JPA or of a @Transactional method, or has run a TCC transaction that was aborted."
+                            + " Let the failure pass",
                     null);
         }
         hasWorked = true;

@@ -144,13 +144,12 @@ final class JtaFramework implements ApplicationFramework {
     }
 
     private void markRollbackOnly() {
-        try {
-            if (manager.getStatus() == Status.STATUS_ACTIVE) {
-                manager.setRollbackOnly();
-            }
-        } catch (SystemException e) {
-            throw failed(e);
-        }
+        caller().ifPresent(Caller::setRollbackOnly);
+    }
+
+    @Override
+    public Optional<Caller> caller() {
+        return JtaCaller.of(manager);
     }
 
     static TxnException failed(Exception failure) {

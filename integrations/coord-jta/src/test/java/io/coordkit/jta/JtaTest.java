@@ -7,6 +7,7 @@ import static io.coordkit.jta.Narayana.inTransaction;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.agroal.api.AgroalDataSource;
@@ -22,6 +23,8 @@ import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
+import io.coordkit.txn.Tcc;
+import io.coordkit.txn.TxnService;
 import io.coordkit.txn.tcc.TccSteps;
 import jakarta.persistence.OptimisticLockException;
 import jakarta.transaction.Status;
@@ -94,6 +97,30 @@ class JtaTest {
         assertOnce(id, commits ? 1 : 0);
         assertThat(hasMessage(id)).isEqualTo(commits);
         assertThat(shop.kit.sagas().find(id).isPresent()).isEqualTo(commits);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"committed", "aborted", "aborted before runOnce"})
+    void theCallersWrites_stayOnlyIfItsTccTransactionCommits(String end) {
+        String id = shop.account();
+        boolean commits = end.equals("committed");
+        List<String> next = new ArrayList<>();
+        try (Coordkit kit = Coordkit.on(shop.source).participant(IDLE, NO_STEPS).open()) {
+            Tcc tcc = kit.tcc();
+            TxnService.Run order = () -> tcc.begin(id).timeout(TIMEOUT).run(tx -> tx.enlist(IDLE, ""));
+            if (!commits) {
+                tcc.resolve(id);
+            }
+            inTransaction(() -> {
+                update(shop.source, id);
+                Outcome<?> outcome = end.endsWith("runOnce") ? tcc.runOnce(id, TIMEOUT, order) : order.run();
+                assertThat(outcome).isInstanceOf(commits ? Outcome.Committed.class : Outcome.Aborted.class);
+                next.add("Failure: "
+                        + catchThrowable(() -> tcc.begin(id + "-next").run(tx -> tx.enlist(IDLE, ""))));
+            });
+        }
+        assertThat(shop.effects(id)).isEqualTo(commits ? 1 : 0);
+        assertThat(next).singleElement().asString().contains(commits ? "null" : "was not run");
     }
 
     @Test
@@ -180,7 +207,7 @@ class JtaTest {
     }
 
     @Test
-    void blockedOwnWrites_endAtTheLimit_andTheCallersTransactionContinues() throws SQLException {
+    void blockedOwnWrites_endAtTheLimit_andRollTheCallerBack() throws SQLException {
         String mine = shop.account();
         String locked = shop.account();
         Set<Thread> writers = ConcurrentHashMap.newKeySet();
@@ -205,7 +232,6 @@ class JtaTest {
                             });
                     assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(limit.multipliedBy(10));
                     assertThat(outcome).isNotInstanceOf(Outcome.Committed.class);
-                    update(pool, mine);
                 });
                 forgotten.rollback();
             }
@@ -214,7 +240,7 @@ class JtaTest {
         }
 
         assertThat(writers).containsExactly(Thread.currentThread());
-        assertThat(shop.effects(mine)).isEqualTo(2);
+        assertThat(shop.effects(mine)).isZero();
         assertThat(shop.effects(locked)).isZero();
         assertThat(shop.count("coordkit_txn_log WHERE state IN (1, 3) AND gid = ?", locked))
                 .isZero();

@@ -2,6 +2,7 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.config.Settings;
 import io.coordkit.internal.assembly.PartContext;
+import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Tcc;
@@ -13,6 +14,7 @@ import io.coordkit.txn.internal.SingleRuns;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.Map;
+import java.util.Optional;
 
 /**
  * Coordinates Try-Confirm-Cancel (TCC) transactions inside the application. Its log is durable, and several
@@ -70,8 +72,11 @@ public final class TccCoordinator extends CoordinatedService implements Tcc {
     @SuppressWarnings("ThreadLocalUsage")
     private final ThreadLocal<TccEnlistment> current = new ThreadLocal<>();
 
-    private TccCoordinator(CoordinatorEngine coordinator) {
+    private final CallerRollbacks callers;
+
+    private TccCoordinator(CoordinatorEngine coordinator, CallerRollbacks callers) {
         super(coordinator);
+        this.callers = callers;
     }
 
     /** Returns a builder for a coordinator. */
@@ -81,7 +86,7 @@ public final class TccCoordinator extends CoordinatedService implements Tcc {
 
     @Override
     public TccCall begin(String gid) {
-        return new TccRun(gid, engine(), current);
+        return new TccRun(gid, engine(), current, callers);
     }
 
     @Override
@@ -90,16 +95,19 @@ public final class TccCoordinator extends CoordinatedService implements Tcc {
         if (outer != null) {
             throw SingleRuns.insideBody(gid, outer.gid());
         }
-        return super.runOnce(gid, wait, work);
+        return callers.aroundRunOnce(gid, () -> super.runOnce(gid, wait, work));
     }
 
     /** Builds a TCC coordinator. {@link CoordinatorBuilder} lists the defaults. Not thread-safe. */
     public static final class Builder extends CoordinatorBuilder<Builder> {
+        private Optional<ApplicationFramework> framework = Optional.empty();
+
         private Builder() {}
 
         void configure(
                 String prefix, Settings settings, PartContext context, CoordObserver observer, Deque<Runnable> opened) {
             BuilderSettings.apply(this, prefix, settings, context, observer, opened, this::owner);
+            framework = context.frameworkOfDatabase();
         }
 
         @Override
@@ -120,7 +128,7 @@ public final class TccCoordinator extends CoordinatedService implements Tcc {
          * @throws io.coordkit.txn.TxnException if the log cannot be read
          */
         public Tcc open() {
-            return new TccCoordinator(startEngine(identity -> Map.of()));
+            return new TccCoordinator(startEngine(identity -> Map.of()), new CallerRollbacks(framework));
         }
     }
 }

@@ -21,13 +21,15 @@ final class TccRun implements TccCall {
     private final String gid;
     private final CoordinatorEngine coordinator;
     private final ThreadLocal<TccEnlistment> current;
+    private final CallerRollbacks callers;
     private TxnTerms terms;
 
     /** @param current the transaction whose body runs on the current thread */
-    TccRun(String gid, CoordinatorEngine coordinator, ThreadLocal<TccEnlistment> current) {
+    TccRun(String gid, CoordinatorEngine coordinator, ThreadLocal<TccEnlistment> current, CallerRollbacks callers) {
         this.gid = TxnNames.gid(gid);
         this.coordinator = coordinator;
         this.current = current;
+        this.callers = callers;
         this.terms = coordinator.configured(TxnTerms.DEFAULTS);
     }
 
@@ -68,7 +70,8 @@ final class TccRun implements TccCall {
             throws InterruptedException {
         TccEnlistment outer = current.get();
         if (outer == null) {
-            return begin(body, work == null ? coordinator.writerInLog() : coordinator.writerWith(work), stored);
+            DecisionWriter<T> writer = work == null ? coordinator.writerInLog() : coordinator.writerWith(work);
+            return callers.aroundRun(gid, () -> begin(body, writer, stored));
         }
         if (work != null) {
             throw new IllegalStateException("Transaction '" + gid + "' cannot commit with work of its own inside the"
