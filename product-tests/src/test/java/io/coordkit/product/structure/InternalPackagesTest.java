@@ -58,7 +58,8 @@ class InternalPackagesTest {
             modules("coord-jta").mayUse("internal.framework internal.logging internal.sql jdbc.internal.pool"),
             modules("coord-kafka").mayUse("internal.assembly outbox.internal txn.outbox.internal"),
             modules("coord-spring").mayUse("internal internal.assembly internal.framework internal.hook internal.sql"),
-            modules("coord-spring").mayUse("id.internal lock.internal lock.internal.engine txn.internal"),
+            modules("coord-spring")
+                    .mayUse("id.internal lock.internal lock.internal.engine outbox.internal txn.internal"),
             modules("coord-spring-boot*-starter").mayUse("spring.internal"),
 
             // Tools. Only coordctl connects to stores itself.
