@@ -27,7 +27,7 @@ class StoredSharedTablesTest {
             worker.order(jobs, "order-2");
 
             assertRefused(worker.on(database).name("api").set("coordkit.outbox.other-services", "share"), "saga");
-            assertRefused(worker.on(database).name("api").set("coordkit.sagas.other-services", "share"), "destination");
+            assertRefused(worker.on(database).name("web").set("coordkit.sagas.other-services", "share"), "destination");
         }
     }
 
