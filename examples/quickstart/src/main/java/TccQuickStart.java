@@ -4,7 +4,6 @@ import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.tcc.TccSteps;
-import java.time.Duration;
 import java.util.List;
 import org.jdbi.v3.core.Jdbi;
 
@@ -35,7 +34,6 @@ public class TccQuickStart {
                     return "2 books";
                 }));
             }
-            kit.awaitIdle(Duration.ofMinutes(1)); // confirms and cancels run in the background
         }
         sql.useHandle(db -> db.select("SELECT * FROM shelf").mapToMap().forEach(System.out::println));
     }

@@ -42,7 +42,6 @@ public class Checkout {
             order(shop, "order-1", new Line("book", 2));
             order(shop, "order-1", new Line("book", 2)); // a duplicate request is not paid twice
             order(shop, "order-2", new Line("book", 5)); // the payment is declined, so the books go back
-            shop.awaitIdle(Duration.ofMinutes(1)); // only because this program shows the stock afterwards
         }
         Jdbi.create(stockDb)
                 .useHandle(db -> System.out.println(

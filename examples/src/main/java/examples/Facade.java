@@ -8,7 +8,6 @@ import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.tcc.TccSteps;
 import io.coordkit.txn.twophase.XaDatabase;
-import java.time.Duration;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jdbi.v3.core.Jdbi;
 
@@ -48,7 +47,6 @@ public class Facade {
             System.out.println("Order " + order + ", event " + event);
             System.out.println(sell(kit, order));
             System.out.println(transfer(kit));
-            kit.awaitIdle(Duration.ofMinutes(1)); // TCC's confirms run in the background
         }
         print(dataSource, "item");
         print(north, "account");

@@ -5,7 +5,6 @@ import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.tcc.TccSteps;
-import java.time.Duration;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.jdbi.v3.core.Jdbi;
@@ -40,7 +39,6 @@ public class FirstTransaction {
                     return "sold";
                 }));
             }
-            kit.awaitIdle(Duration.ofMinutes(1)); // confirms and cancels run in the background
         }
         sql.useHandle(db -> db.select("SELECT * FROM item").mapToMap().forEach(System.out::println));
     }

@@ -49,7 +49,6 @@ public class GrpcOrders {
             System.out.println("The shop listens on port " + shopServer.grpc().getPort());
             System.out.println(order(shop, new Line("book", 2)));
             System.out.println(order(shop, new Line("book", 2))); // the wallet has only one credit left
-            shop.awaitIdle(WAIT); // until the confirms and cancels are done
         }
         show(warehouseDb, "stock");
         show(shopDb, "wallet");

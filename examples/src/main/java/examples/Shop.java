@@ -46,9 +46,8 @@ public class Shop {
                     .destination("mail", Shop::sendMail)
                     .open()) {
                 order(kit, shipment, "customer-1", 2);
-                kit.awaitIdle(Duration.ofMinutes(1)); // until confirms, the saga and the mail are done
+                kit.awaitIdle(Duration.ofMinutes(1)); // until the saga and the mail are done
                 order(kit, shipment, "customer-1", 2); // the wallet has only one credit left
-                kit.awaitIdle(Duration.ofMinutes(1));
             }
             show(database, "example_stock");
             show(database, "example_wallet");

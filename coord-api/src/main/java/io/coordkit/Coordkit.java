@@ -202,9 +202,10 @@ public final class Coordkit implements AutoCloseable, OpenParts {
     }
 
     /**
-     * Waits until all background work is done: confirms, cancels, sagas and messages. For example, a test places an
-     * order, calls this method, and then checks that the mail was sent. The method also waits for follow-up work, such
-     * as a message that a saga sends. A saga that waits for a signal or for a later time counts as idle.
+     * Waits until all background work is done: sagas, messages, and retries of confirms and cancels. For example, a
+     * test places an order, calls this method, and then checks that the mail was sent. The method also waits for
+     * follow-up work, such as a message that a saga sends. A saga that waits for a signal or for a later time counts as
+     * idle.
      *
      * <p>The method polls the tables of the components that this instance has opened. So it also waits for other
      * processes that use these tables, but not for work in the databases of other services. Use it only in tests and

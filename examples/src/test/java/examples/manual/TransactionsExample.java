@@ -105,7 +105,6 @@ final class TransactionsExample {
     static Outcome<String> outcomes(Tcc tcc, Line line) throws InterruptedException {
         Outcome<String> outcome = tcc.begin("order-1")
                 .timeout(Duration.ofSeconds(5))
-                .awaitPhase2(Duration.ofSeconds(2)) // only if you must read what you wrote
                 .run(tx -> {
                     tx.enlist(STOCK, line);
                     return "order 1";

@@ -38,7 +38,7 @@ import org.openjdk.jmh.annotations.TearDown;
 /**
  * Measures how long a caller waits for the outcome of a transaction. The log is in files, and each participant is one
  * round trip away. There is one caller, and the participants do no work. The least possible time is measured as well:
- * the same number of parallel calls and one forced write.
+ * the same two rounds of parallel calls, and one forced write.
  */
 @BenchmarkMode(Mode.SampleTime)
 @OutputTimeUnit(TimeUnit.MILLISECONDS)
@@ -93,7 +93,7 @@ public class TccBenchmark {
         }
     }
 
-    /** The time from the start of a transaction to its outcome. Confirms run in the background. */
+    /** The time from the start of a transaction to its outcome, which follows the confirms. */
     @Benchmark
     public Outcome<Integer> answer() throws InterruptedException {
         Outcome<Integer> outcome = tcc.begin("bench-" + UUID.randomUUID()).run(tx -> {
@@ -111,13 +111,18 @@ public class TccBenchmark {
     /** The least time: only the calls and the write. */
     @Benchmark
     public long floor() throws IOException {
+        callAll();
+        floor.write(new byte[WRITTEN_BYTES * branches]);
+        floor.getFD().sync();
+        callAll();
+        return floor.length();
+    }
+
+    private void callAll() {
         CompletableFuture<?>[] answers = new CompletableFuture<?>[branches];
         for (int i = 0; i < branches; i++) {
             answers[i] = far.call(CALL).toCompletableFuture();
         }
         CompletableFuture.allOf(answers).join();
-        floor.write(new byte[WRITTEN_BYTES * branches]);
-        floor.getFD().sync();
-        return floor.length();
     }
 }

@@ -38,17 +38,20 @@ public interface Tcc extends TxnService {
 
         /**
          * Makes {@code run} wait after the decision until every branch has acknowledged it, or until the given time is
-         * over. Use this if the caller must read what the transaction wrote, or holds a lock that must cover the confirms.
-         * The outcome is the same with or without the wait. By default, {@code run} does not wait, unless
-         * {@code coordkit.tcc.await-phase2} is set.
+         * over. Unlike the default wait, this one also covers the retries of a failed confirm or cancel. It replaces the
+         * default wait, and {@code coordkit.tcc.await-phase2}. The outcome is the same with or without a wait.
          *
-         * @param maxWait the longest wait, up to 1 hour; zero for no wait
+         * @param maxWait the longest wait, up to 1 hour; zero to return as soon as the decision is durable
          */
         TccCall awaitPhase2(Duration maxWait);
 
         /**
-         * Runs {@code body}, which enlists the branches. Then calls the try of all branches in parallel, decides, and
-         * returns as soon as the decision is durable. Confirms and cancels follow in the background.
+         * Runs {@code body}, which enlists the branches. Then calls the try of all branches in parallel, and decides.
+         *
+         * <p>This method returns when every branch has answered its first confirm or cancel, so the caller sees their
+         * effects. It waits until the timeout at most, but allows at least 1 s. If an attempt fails or the time is over,
+         * the outcome is the same, and Coordkit retries in the background. An interrupt ends the wait, and the thread
+         * stays interrupted.
          *
          * <p>If this method is called inside the body of another transaction, on the same thread and coordinator, it
          * adds its branches to that outer transaction. The result is then {@link Outcome.Joined}. If this inner body

@@ -50,9 +50,8 @@ public interface TwoPhase extends TxnService {
 
         /**
          * Makes {@code run} wait after the decision until every branch has acknowledged it, or until the given time is
-         * over. Use this if the caller must read what an enlisted participant wrote. It replaces the default wait for the
-         * transaction's own databases, and {@code coordkit.two-phase.await-phase2}. The outcome is the same with or
-         * without a wait.
+         * over. Unlike the default wait, this one also covers the retries of a failed commit or rollback. It replaces the
+         * default wait, and {@code coordkit.two-phase.await-phase2}. The outcome is the same with or without a wait.
          *
          * @param maxWait the longest wait, up to 1 hour; zero to return as soon as the decision is durable
          */
@@ -88,11 +87,10 @@ public interface TwoPhase extends TxnService {
          * Runs {@code body}, which writes to databases and enlists remote participants. Then all branches prepare (in
          * parallel, unless {@link #prepareInOrder} was called), and the coordinator decides.
          *
-         * <p>After a commit, this method returns when each of the transaction's own databases has answered its first
-         * commit attempt, so the caller sees its writes. It waits until the timeout at most, but allows at least 1 s. If an
-         * attempt fails or the time is over, the outcome is still {@link Outcome.Committed}, and Coordkit logs a warning
-         * and retries the commit. An interrupt ends the wait, and the thread stays interrupted. Enlisted participants are
-         * not awaited; see {@link #awaitPhase2}.
+         * <p>This method returns when every database and participant has answered its first commit or rollback, so the
+         * caller sees its writes. It waits until the timeout at most, but allows at least 1 s. If an attempt fails or the
+         * time is over, the outcome is the same, and Coordkit retries in the background. An interrupt ends the wait, and
+         * the thread stays interrupted.
          *
          * <p>If this method is called inside the body of another transaction, on the same thread and coordinator, it
          * joins that outer transaction. The result is then {@link Outcome.Joined}. If this inner body fails, the outer

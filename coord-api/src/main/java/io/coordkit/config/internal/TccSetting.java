@@ -58,7 +58,7 @@ public final class TccSetting {
             .help("The timeout of calls to the transaction log. A caller may get its outcome this much later than the"
                     + " transaction's own timeout.");
     public static final Setting<Duration> AWAIT_PHASE2 = TABLE.duration("await-phase2", "0s", "1h")
-            .unset("only two-phase commit waits, for its own databases")
+            .unset("the first attempt of each branch")
             .help("How long `run` waits after the decision until [all branches have"
                     + " acknowledged](transactions.md#the-wait-for-the-second-phase), unless the call sets `awaitPhase2`."
                     + " With `0s`, it waits for nothing.");

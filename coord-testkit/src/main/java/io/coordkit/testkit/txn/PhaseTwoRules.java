@@ -13,6 +13,7 @@ import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.BranchReply.Code;
+import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnLog;
 import java.util.Map;
@@ -21,16 +22,54 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
 
 /** Tests how a coordinator confirms and cancels branches after the decision. Part of {@link CoordinatorContract}. */
 abstract class PhaseTwoRules extends CallerRules {
     @Test
-    final void T45_aSilentBranch_delaysNeitherTheAnswerNorOtherBranches() throws Exception {
+    final void T45_theCallerGetsACommit_afterTheConfirms() throws Exception {
+        assertRunAwaits(CONFIRM, Outcome.Committed.class);
+    }
+
+    @Test
+    final void T45_theCallerGetsAnAbort_afterTheCancels() throws Exception {
+        assertRunAwaits(CANCEL, Outcome.Aborted.class);
+    }
+
+    private void assertRunAwaits(Operation slow, Class<?> outcome) throws InterruptedException {
+        AtomicLong tried = new AtomicLong();
+        one.script(call -> {
+            if (call.operation() != TRY) {
+                return Optional.empty();
+            }
+            tried.set(System.nanoTime());
+            return slow == CANCEL ? ScriptedParticipant.refusal(Code.BUSINESS, "no") : Optional.empty();
+        });
+        Executor later = CompletableFuture.delayedExecutor(500, TimeUnit.MILLISECONDS, Runnable::run);
+        two.script(call -> call.operation() == slow
+                ? Optional.of(CompletableFuture.supplyAsync(() -> two.answer(call), later))
+                : Optional.empty());
+        Outcome<String> told = run(coordinator(log()));
+        boolean hasEffect = two.effects(gid, slow) == 1;
+        boolean mayHaveTimedOut = System.nanoTime() - tried.get() > TimeUnit.MILLISECONDS.toNanos(900);
+        assertThat(told).isInstanceOf(outcome);
+        assertThat(hasEffect || mayHaveTimedOut)
+                .as("the caller has waited for the %s", slow)
+                .isTrue();
+    }
+
+    @Test
+    final void T45_aSilentBranch_delaysTheCallerForOneAttempt_andNoOtherBranch() throws Exception {
         TxnLog log = log();
         one.script(call -> call.operation() == TRY ? Optional.empty() : ScriptedParticipant.never());
         assertThat(run(coordinator(log))).isInstanceOf(Outcome.Committed.class);
+        assertThat(one.deliveries(gid, CONFIRM))
+                .as("one attempt, and a few more on a slow machine")
+                .isLessThan(15);
         await("two is confirmed", () -> two.effects(gid, CONFIRM) == 1);
         assertThat(log.status(gid).orElseThrow().state()).isEqualTo(TxnState.COMMITTING);
     }

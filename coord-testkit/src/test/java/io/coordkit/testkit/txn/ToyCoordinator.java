@@ -321,7 +321,15 @@ final class ToyCoordinator implements Tcc {
             }
             return new Outcome.Unknown<>(gid, e);
         }
-        end(standing, transaction.deadline(), transaction.branches());
+        List<CompletableFuture<Boolean>> answers = end(standing, transaction.deadline(), transaction.branches());
+        CoordinatorFault hasty = standing.state().isCommit()
+                ? CoordinatorFault.T45_RETURNS_BEFORE_THE_CONFIRMS
+                : CoordinatorFault.T45_RETURNS_BEFORE_THE_CANCELS;
+        if (!interrupted && !closed && fault != hasty) {
+            answers.forEach(
+                    answer -> answer.completeOnTimeout(false, 2 * CALL_TIMEOUT.toMillis(), TimeUnit.MILLISECONDS)
+                            .join());
+        }
         if (interrupted && fault != T51_HIDES_THE_INTERRUPT) {
             throw new InterruptedException(gid);
         }
@@ -343,11 +351,12 @@ final class ToyCoordinator implements Tcc {
                 && run.branches().stream().map(TxnBranch::participant).noneMatch(names::contains);
     }
 
-    private void end(TxnRecord standing, Instant deadline, List<TxnBranch> tried) {
+    private List<CompletableFuture<Boolean>> end(TxnRecord standing, Instant deadline, List<TxnBranch> tried) {
+        List<CompletableFuture<Boolean>> answers = new ArrayList<>();
         boolean mine = standing.coordinator().equals(lease.coordinator())
                 && !standing.state().isFinished();
         if (mine) {
-            carryOut(standing);
+            answers.addAll(carryOut(standing));
             if (standing.branches().isEmpty()) {
                 finish(standing.gid());
             }
@@ -367,6 +376,7 @@ final class ToyCoordinator implements Tcc {
                     fault == T50_CANCELS_WITH_THE_DEADLINE_OF_AN_EARLIER_RUN ? standing.deadline() : deadline,
                     strays));
         }
+        return answers;
     }
 
     private boolean isSame(TxnRecord standing, TxnBranch decided, TxnBranch branch) {
@@ -470,7 +480,8 @@ final class ToyCoordinator implements Tcc {
         });
     }
 
-    private void carryOut(TxnRecord transaction) {
+    /** Returns the ends of the first attempts. */
+    private List<CompletableFuture<Boolean>> carryOut(TxnRecord transaction) {
         boolean commit = transaction.state().isCommit();
         Operation operation = commit ? Operation.CONFIRM : Operation.CANCEL;
         boolean known = participants
@@ -479,11 +490,14 @@ final class ToyCoordinator implements Tcc {
                         .map(TxnBranch::participant)
                         .toList());
         if (!known && fault == T52_STUMBLES_OVER_THE_UNKNOWN_PARTICIPANT) {
-            return;
+            return List.of();
         }
         AtomicInteger open = new AtomicInteger(transaction.branches().size());
         List<Runnable> tasks = new ArrayList<>();
+        List<CompletableFuture<Boolean>> answers = new ArrayList<>();
         for (TxnBranch branch : transaction.branches()) {
+            CompletableFuture<Boolean> answered = new CompletableFuture<>();
+            answers.add(answered);
             tasks.add(() -> {
                 BranchReply reply = null;
                 for (int attempt = 1; !closed && !acknowledged(reply); attempt++) {
@@ -496,6 +510,7 @@ final class ToyCoordinator implements Tcc {
                         return;
                     }
                     reply = once(transaction, branch, operation);
+                    answered.complete(true);
                     LockSupport.parkNanos(acknowledged(reply) ? 0 : PAUSE.toNanos());
                 }
                 if (acknowledged(reply) && open.decrementAndGet() == 0) {
@@ -508,6 +523,7 @@ final class ToyCoordinator implements Tcc {
         } else {
             tasks.forEach(threads::execute);
         }
+        return answers;
     }
 
     private boolean acknowledged(@Nullable BranchReply reply) {

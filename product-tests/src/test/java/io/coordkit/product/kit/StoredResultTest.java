@@ -163,7 +163,7 @@ class StoredResultTest {
         beforeConfirm = confirmGoesOn::join;
         try (Coordkit kit = shop().open()) {
             try {
-                order(begin(kit), () -> "unused").orElseThrow();
+                order(begin(kit).awaitPhase2(Duration.ZERO), () -> "unused").orElseThrow();
 
                 Outcome<String> retry = order(begin(kit).timeout(Duration.ofMillis(100)), () -> "too early");
 
@@ -178,7 +178,12 @@ class StoredResultTest {
     }
 
     @Test
-    void setting_makesEveryCallWaitForItsConfirms() throws Exception {
+    void setting_makesEveryCallWaitForRetriedConfirms() throws Exception {
+        Runnable slowConfirm = beforeConfirm;
+        beforeConfirm = () -> {
+            beforeConfirm = slowConfirm;
+            throw new IllegalStateException("the first confirm fails");
+        };
         try (Coordkit kit = shop().set("coordkit.tcc.await-phase2", "1m").open()) {
             begin(kit).run(tx -> tx.call(STOCK, "book")).orElseThrow();
 

@@ -69,9 +69,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
         this.scheduler = scheduler;
         this.current = current;
         this.serial = serial;
-        this.terms = coordinator.configured(TxnTerms.DEFAULTS
-                .withOrder(new PrepareOrder(this::isEnlisted, false))
-                .awaiting(branch -> !isEnlisted(branch)));
+        this.terms = coordinator.configured(TxnTerms.DEFAULTS.withOrder(new PrepareOrder(this::isEnlisted, false)));
     }
 
     @Override

@@ -31,7 +31,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Timeout(120)
 class CommitWaitTest extends TwoPhaseFixture {
     private static final Duration FOR_EVER = Duration.ofMinutes(10);
-    private static final String WARNING = "is committed, but its writes are not visible yet in the databases [stock]";
+    private static final String WARNING = "is committed, but its writes are not visible yet in [stock]";
 
     private final CompletableFuture<Boolean> commitArrives = new CompletableFuture<>();
     private final CompletableFuture<Boolean> commitGoesOn = new CompletableFuture<>();
@@ -164,19 +164,19 @@ class CommitWaitTest extends TwoPhaseFixture {
     }
 
     @Test
-    void enlistedParticipant_isNotAwaited() throws Exception {
+    void enlistedParticipantThatIsDown_endsTheWaitWithAWarning() throws Exception {
         commitGoesOn.complete(true);
-        BranchEndpoint silentInPhaseTwo = call -> call.operation() == Operation.TRY
+        BranchEndpoint downInPhaseTwo = call -> call.operation() == Operation.TRY
                 ? CompletableFuture.completedStage(new BranchReply.Done())
-                : new CompletableFuture<>();
+                : CompletableFuture.failedStage(new IllegalStateException("the connection is refused"));
 
-        open(patient().participant("remote", silentInPhaseTwo))
+        open(patient().participant("remote", downInPhaseTwo))
                 .begin(gid)
                 .timeout(FOR_EVER)
                 .run(tx -> both(tx) + tx.enlist(raw("remote"), new byte[0]))
                 .orElseThrow();
 
         assertThat(items(stock)).containsExactly("b");
-        assertThat(output.toString(UTF_8)).doesNotContain("not visible");
+        assertThat(output.toString(UTF_8)).contains("not visible yet in [remote]");
     }
 }

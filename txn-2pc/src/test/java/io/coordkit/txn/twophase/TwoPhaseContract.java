@@ -18,6 +18,7 @@ import io.coordkit.txn.TwoPhaseTransaction;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.spi.Operation;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.ArrayList;
@@ -107,6 +108,9 @@ abstract class TwoPhaseContract extends LockingRules {
         // Late enough that the branch is prepared. Otherwise it would just lose its connection.
         BranchEndpoint unwilling = call -> CompletableFuture.supplyAsync(
                 () -> {
+                    if (call.operation() == Operation.CANCEL) {
+                        return new BranchReply.Done();
+                    }
                     await(
                             "the databases are prepared",
                             () -> prepared(orders).size() == (preparesOrders() ? 1 : 0)

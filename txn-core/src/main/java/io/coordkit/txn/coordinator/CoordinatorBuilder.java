@@ -161,8 +161,8 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
     }
 
     /**
-     * Gives this {@code awaitPhase2} to every transaction that sets none. By default, a caller waits only for the commits
-     * of a two-phase commit's own databases.
+     * Gives this {@code awaitPhase2} to every transaction that sets none. By default, a caller waits until every branch
+     * has answered its first attempt.
      *
      * @param maxWait up to 1 hour; zero for no wait at all
      */

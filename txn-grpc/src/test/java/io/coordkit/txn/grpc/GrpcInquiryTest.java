@@ -20,6 +20,7 @@ import io.coordkit.txn.spi.TxnOrigin;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.TccCoordinator;
 import io.grpc.ManagedChannel;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Map;
@@ -138,7 +139,10 @@ class GrpcInquiryTest {
                         .participant("silent", silent);
                 CompletableFuture<Outcome<String>> undecided;
                 try (Tcc tcc = dying.open()) {
-                    assertThat(tcc.begin("sold").timeout(ofSeconds(60)).run(tx -> tx.enlist(Stock.TYPE, 3)))
+                    assertThat(tcc.begin("sold")
+                                    .timeout(ofSeconds(60))
+                                    .awaitPhase2(Duration.ZERO)
+                                    .run(tx -> tx.enlist(Stock.TYPE, 3)))
                             .isInstanceOf(Outcome.Committed.class);
                     await("sold", () -> stock.ledger().equals("7/0/3"));
                     undecided = CompletableFuture.supplyAsync(() -> {

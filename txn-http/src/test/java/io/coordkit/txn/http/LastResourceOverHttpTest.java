@@ -124,12 +124,17 @@ class LastResourceOverHttpTest {
     }
 
     private static Outcome<String> order(TwoPhase coordinator, String gid, int rows) throws InterruptedException {
-        return coordinator.begin(gid).timeout(MAX_WAIT).run(tx -> {
-            try (Statement statement = tx.connection("home").createStatement()) {
-                statement.execute("INSERT INTO item SELECT '" + gid + "' FROM generate_series(1, " + rows + ")");
-            }
-            tx.enlist(raw("depot"), new byte[0]);
-            return tx.enlist(raw("payment"), "card".getBytes(UTF_8));
-        });
+        return coordinator
+                .begin(gid)
+                .timeout(MAX_WAIT)
+                .awaitPhase2(Duration.ZERO)
+                .run(tx -> {
+                    try (Statement statement = tx.connection("home").createStatement()) {
+                        statement.execute(
+                                "INSERT INTO item SELECT '" + gid + "' FROM generate_series(1, " + rows + ")");
+                    }
+                    tx.enlist(raw("depot"), new byte[0]);
+                    return tx.enlist(raw("payment"), "card".getBytes(UTF_8));
+                });
     }
 }

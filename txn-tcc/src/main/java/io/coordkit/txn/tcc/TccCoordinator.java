@@ -35,8 +35,8 @@ import java.util.Optional;
  *
  * <p><b>How it works.</b> The coordinator calls the try of all branches in parallel. Then it inserts the decision into
  * the log, with all branches and payloads, unless the transaction's global ID (gid) is already decided. This takes one
- * forced write to disk, and then the caller gets the outcome. Confirms and cancels follow in the background,
- * independently for each branch. If the log does not answer, the outcome is {@link Outcome.Unknown}. The coordinator
+ * forced write to disk. Confirms or cancels follow, independently for each branch. The caller gets the outcome after
+ * the first attempt of each. If the log does not answer, the outcome is {@link Outcome.Unknown}. The coordinator
  * then asks the log in the background until it knows the decision.
  *
  * <p>{@code docs/reference/settings.md} lists the settings below {@code coordkit.tcc}.

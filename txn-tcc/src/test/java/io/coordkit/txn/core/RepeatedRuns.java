@@ -173,6 +173,7 @@ final class RepeatedRuns implements AutoCloseable {
                 .log(log)
                 .lease(SimulatedCluster.LEASE)
                 .maxAttempts(100_000)
+                .awaitPhase2(Duration.ZERO) // so that a run overlaps the second phase of the one before
                 .retry(RetrySchedule.DEFAULTS.withWaits(Duration.ofMillis(20), Duration.ofMillis(200)));
         SimulatedServices.NAMES.forEach(name -> builder.participant(name, participants));
         Tcc tcc = builder.open();

@@ -208,6 +208,7 @@ final class SimulatedCluster implements AutoCloseable {
                 .lease(LEASE)
                 .callTimeout(Duration.ofSeconds(1))
                 .maxAttempts(maxAttempts)
+                .awaitPhase2(Duration.ZERO) // so that the caller knows the outcome before a crash in phase two
                 .retry(RetrySchedule.DEFAULTS.withWaits(Duration.ofMillis(10), Duration.ofMillis(50)))
                 .participant("participant", wire)
                 .open();

@@ -68,15 +68,10 @@ final class Phase2Wait {
         }
     }
 
-    /**
-     * Waits until the coordinator's own databases have answered their first commit attempt. Warns if one has failed or is late.
-     *
-     * @param end the end of the second phase. It counts too, because a concurrent retry of the gid takes that phase over
-     */
-    void forDatabases(FirstCommits commits, CompletableFuture<Boolean> end, Throttle warnings) {
+    /** Waits until every branch has answered its first attempt. Warns if that of a commit has failed or is late. */
+    void forFirstAttempts(StartedPhase phase, boolean isCommit, Throttle warnings) {
         try {
-            CompletableFuture.anyOf(commits.answered(), end, closing)
-                    .get(maxWait().toNanos(), TimeUnit.NANOSECONDS);
+            CompletableFuture.anyOf(phase.answered(), closing).get(maxWait().toNanos(), TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return;
@@ -85,12 +80,15 @@ final class Phase2Wait {
         } catch (ExecutionException e) {
             throw new IllegalStateException("the end of a second phase never fails", e);
         }
-        List<String> uncommitted = commits.uncommitted();
-        if (!uncommitted.isEmpty() && !end.getNow(false) && !closing.isDone() && warnings.tryPass()) {
+        if (!isCommit || phase.end().getNow(false) || closing.isDone()) {
+            return;
+        }
+        List<String> uncommitted = phase.unacknowledged().get();
+        if (!uncommitted.isEmpty() && warnings.tryPass()) {
             log.warn(
-                    "Transaction {} is committed, but its writes are not visible yet in the databases {}. Their commits"
-                            + " are retried. Until then, a plain read there returns old values, also under a lock. Check"
-                            + " that these databases are up and not too slow. For the progress, run: {}",
+                    "Transaction {} is committed, but its writes are not visible yet in {}. The confirms or commits"
+                            + " there are retried. Until then, a plain read returns old values, also under a lock. Check"
+                            + " that these participants or databases are up and not too slow. For the progress, run: {}",
                     gid,
                     uncommitted,
                     TxnCommands.show(gid));
@@ -143,7 +141,7 @@ final class Phase2Wait {
                 .isPresent();
     }
 
-    /** Until the transaction's deadline. A decision shortly before it must still have time for its commits. */
+    /** Until the transaction's deadline. A decision shortly before it must still have time for its second phase. */
     private Duration maxWait() {
         Duration left = began.terms().timeout().minus(runtime.since(began.nanos()));
         return left.compareTo(MIN_WAIT) > 0 ? left : MIN_WAIT;

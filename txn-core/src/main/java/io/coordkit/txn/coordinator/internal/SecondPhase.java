@@ -20,11 +20,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -51,7 +51,6 @@ final class SecondPhase {
     private final TxnRecord transaction;
     private final CallContext context;
     private final CoordinatorRuntime runtime;
-    private final BiConsumer<TxnBranch, Boolean> attempted;
     private final Runnable acknowledged;
     private final Runnable lost;
     private final Consumer<SecondPhase> givenUp;
@@ -64,12 +63,15 @@ final class SecondPhase {
     /** The IDs of the branches that have done the opposite of the decision. */
     private final Set<String> diverged = ConcurrentHashMap.newKeySet();
 
+    /** The number of branches whose first attempt has not ended. */
+    private final AtomicInteger unanswered;
+
+    private final CompletableFuture<Boolean> allAnswered = new CompletableFuture<>();
     private volatile boolean stopped;
 
     /**
      * @param transaction the decided transaction, with the epoch for the calls
      * @param traceparent the trace in which the transaction began; empty if there is none
-     * @param attempted gets the branch of each attempt, and whether it has acknowledged
      * @param acknowledged runs once, when every branch has acknowledged
      * @param lost runs if another coordinator has taken over the transaction
      * @param givenUp runs once, when no branch is called any more although not all have acknowledged
@@ -78,18 +80,17 @@ final class SecondPhase {
             TxnRecord transaction,
             String traceparent,
             CoordinatorRuntime runtime,
-            BiConsumer<TxnBranch, Boolean> attempted,
             Runnable acknowledged,
             Runnable lost,
             Consumer<SecondPhase> givenUp) {
         this.transaction = transaction;
         this.context = CallContext.here(new LogContext(transaction.gid(), traceparent));
         this.runtime = runtime;
-        this.attempted = attempted;
         this.acknowledged = acknowledged;
         this.lost = lost;
         this.givenUp = givenUp;
         this.active = new AtomicInteger(transaction.branches().size());
+        this.unanswered = new AtomicInteger(transaction.branches().size());
         this.open = new AtomicInteger(transaction.branches().size());
         transaction.branches().forEach(branch -> progress.put(branch.id(), BranchProgress.of(branch, false)));
     }
@@ -99,8 +100,18 @@ final class SecondPhase {
         return List.copyOf(progress.values());
     }
 
-    void start() {
+    /** @param end completes when this second phase has ended, or a newer one that has replaced it */
+    StartedPhase start(CompletableFuture<Boolean> end) {
         startAt(1);
+        return new StartedPhase(CompletableFuture.anyOf(allAnswered, end), end, this::unacknowledged);
+    }
+
+    private List<String> unacknowledged() {
+        return progress.values().stream()
+                .filter(branch -> !branch.acknowledged())
+                .map(BranchProgress::participant)
+                .distinct()
+                .toList();
     }
 
     void startAt(int firstAttempt) {
@@ -122,6 +133,7 @@ final class SecondPhase {
         BranchEndpoint endpoint = runtime.participants().get(branch.participant());
         if (endpoint == null) {
             giveUp(branch, attempt, StuckNote.UNREGISTERED + branch.participant() + "' is registered here");
+            attemptEnded(attempt);
             return;
         }
         BranchCall call = new BranchCall(
@@ -143,7 +155,6 @@ final class SecondPhase {
             return;
         }
         note(branch, attempt, reply instanceof BranchReply.Done, AnswerText.line(reply, failure));
-        attempted.accept(branch, reply instanceof BranchReply.Done);
         if (reply instanceof BranchReply.Done) {
             if (open.decrementAndGet() == 0) {
                 acknowledged.run();
@@ -169,6 +180,13 @@ final class SecondPhase {
                     next(attempt, delay),
                     AnswerText.isSilence(failure) ? AFTER_SILENCE : "");
             repeat(branch, attempt, delay);
+        }
+        attemptEnded(attempt); // last, so that a caller who closes the coordinator next leaves nothing unfinished
+    }
+
+    private void attemptEnded(int attempt) {
+        if (attempt == 1 && unanswered.decrementAndGet() == 0) {
+            allAnswered.complete(true);
         }
     }
 

@@ -17,7 +17,6 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
-import java.util.function.BiConsumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.slf4j.Logger;
@@ -31,7 +30,6 @@ import org.slf4j.LoggerFactory;
 final class SecondPhases implements TxnOperatorView.Owner {
     private static final Logger log = LoggerFactory.getLogger(SecondPhases.class);
     private static final int MAX_GIVEN_UP = 1_000;
-    static final BiConsumer<TxnBranch, Boolean> UNWATCHED = (branch, isDone) -> {};
 
     private final CoordinatorRuntime runtime;
     private final FinishBatchWriter finished;
@@ -40,7 +38,7 @@ final class SecondPhases implements TxnOperatorView.Owner {
 
     /**
      * @param stopCalls makes the second phase stop its calls
-     * @param end completes like the result of {@link SecondPhases#start(TxnRecord, String, TxnProposal, long, BiConsumer)}
+     * @param end see {@link StartedPhase#end}
      */
     private record Running(
             long epoch,
@@ -67,40 +65,21 @@ final class SecondPhases implements TxnOperatorView.Owner {
      * @param traceparent the trace in which the transaction began; empty if there is none
      * @param run what this run has proposed, with the branches that it has called in the first phase
      * @param start when the run began, as a time of {@link CoordinatorRuntime#nanoTime}
-     * @param attempted see {@link SecondPhase}; is called only if the decision {@link #isOurs}
-     * @return completes when the second phase has ended here, and the branches that the decision does not include are
-     *     cancelled. The value is true if every branch has acknowledged, and false if another coordinator carries out
-     *     the decision
      */
-    CompletableFuture<Boolean> start(
-            TxnRecord entry,
-            String traceparent,
-            TxnProposal run,
-            long start,
-            BiConsumer<TxnBranch, Boolean> attempted) {
-        CompletableFuture<Boolean> end = new CompletableFuture<>();
-        CompletableFuture<Boolean> cancelled;
-        if (isOurs(entry)) {
-            start(entry, traceparent, start, end, attempted);
-            cancelled = cancelOthers(entry, traceparent, run, true);
-        } else {
-            end.complete(entry.state().isFinished());
-            observeDecision(entry, start);
-            // An earlier abort may have cancelled its branches before this run tried them again.
-            cancelled = cancelOthers(entry, traceparent, run, entry.state().isCommit());
+    StartedPhase start(TxnRecord entry, String traceparent, TxnProposal run, long start) {
+        if (!entry.state().isFinished()
+                && entry.coordinator().equals(runtime.membership().coordinator())) {
+            return start(entry, traceparent, start).and(cancelOthers(entry, traceparent, run, true));
         }
-        return end.thenCombine(cancelled, (acknowledged, unused) -> acknowledged);
-    }
-
-    /** Whether this coordinator still has to carry out the decision. */
-    boolean isOurs(TxnRecord entry) {
-        return !entry.state().isFinished()
-                && entry.coordinator().equals(runtime.membership().coordinator());
+        observeDecision(entry, start);
+        // An earlier abort may have cancelled its branches before this run tried them again.
+        return StartedPhase.withoutCalls(entry.state().isFinished())
+                .and(cancelOthers(entry, traceparent, run, entry.state().isCommit()));
     }
 
     /** Carries out the decision about a transaction that this coordinator has taken over. */
     void resume(TxnRecord claimed) {
-        start(claimed, storedTrace(claimed.gid()), runtime.nanoTime(), new CompletableFuture<>(), UNWATCHED);
+        start(claimed, storedTrace(claimed.gid()), runtime.nanoTime());
     }
 
     private String storedTrace(String gid) {
@@ -112,18 +91,13 @@ final class SecondPhases implements TxnOperatorView.Owner {
         }
     }
 
-    private void start(
-            TxnRecord transaction,
-            String traceparent,
-            long start,
-            CompletableFuture<Boolean> end,
-            BiConsumer<TxnBranch, Boolean> attempted) {
+    private StartedPhase start(TxnRecord transaction, String traceparent, long start) {
+        CompletableFuture<Boolean> end = new CompletableFuture<>();
         String gid = transaction.gid();
         SecondPhase phase = new SecondPhase(
                 transaction,
                 traceparent,
                 runtime,
-                attempted,
                 () -> {
                     acknowledged(transaction, start);
                     end.complete(true);
@@ -142,7 +116,7 @@ final class SecondPhases implements TxnOperatorView.Owner {
             var unused = end.thenAccept(earlier.end()::complete); // callers may still wait for it
         }
         observeDecision(transaction, start);
-        phase.start();
+        return phase.start(end);
     }
 
     private void keepOnlyProgress(String gid, List<BranchProgress> progress, CompletableFuture<Boolean> end) {
@@ -187,15 +161,13 @@ final class SecondPhases implements TxnOperatorView.Owner {
      * try of this run that arrives after the cancel.
      *
      * @param tellsDecided whether the second phase takes care of the branches in the entry
-     * @return completes when these cancels have ended here; at once if there are none
      */
-    private CompletableFuture<Boolean> cancelOthers(
-            TxnRecord entry, String traceparent, TxnProposal run, boolean tellsDecided) {
+    private StartedPhase cancelOthers(TxnRecord entry, String traceparent, TxnProposal run, boolean tellsDecided) {
         List<TxnBranch> others = run.branches().stream()
                 .filter(branch -> !tellsDecided || !isCovered(entry, branch))
                 .toList();
         if (others.isEmpty()) {
-            return CompletableFuture.completedFuture(true);
+            return StartedPhase.withoutCalls(true);
         }
         String reason = entry.state().isCommit() ? "committed without this branch" : entry.reason();
         return cancel(
@@ -212,7 +184,7 @@ final class SecondPhases implements TxnOperatorView.Owner {
 
     /** Cancels some branches of a run whose decision is not stored; see {@link LockedLogRollback}. */
     void rollBackUndecided(TxnProposal run, List<TxnBranch> branches, String traceparent) {
-        var unusedEnd = cancel(
+        cancel(
                 new TxnRecord(
                         run.gid(),
                         TxnState.ABORTING,
@@ -225,18 +197,16 @@ final class SecondPhases implements TxnOperatorView.Owner {
     }
 
     /** Cancels the branches of an entry that is not the one in the log. */
-    private CompletableFuture<Boolean> cancel(TxnRecord cancelled, String traceparent) {
+    private StartedPhase cancel(TxnRecord cancelled, String traceparent) {
         CompletableFuture<Boolean> end = new CompletableFuture<>();
-        new SecondPhase(
+        return new SecondPhase(
                         cancelled,
                         traceparent,
                         runtime,
-                        UNWATCHED,
                         () -> end.complete(true),
                         () -> end.complete(false),
                         ended -> {})
-                .start();
-        return end;
+                .start(end);
     }
 
     private static boolean isCovered(TxnRecord entry, TxnBranch tried) {

@@ -52,7 +52,7 @@ public final class TransactionRun {
         this.wait = new Phase2Wait(gid, began, runtime);
     }
 
-    /** Aborts the run if it is still voting, and ends its wait for commits. Thread-safe. */
+    /** Aborts the run if it is still voting, and ends its wait for the second phase. Thread-safe. */
     void coordinatorCloses(String reason) {
         phase.abort(AbortCause.of(AbortCode.SHUT_DOWN), reason);
         wait.coordinatorCloses();

@@ -16,7 +16,6 @@ import io.coordkit.txn.spi.TxnProposal;
 import io.coordkit.txn.spi.TxnRecord;
 import java.time.Duration;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -181,10 +180,7 @@ final class TransactionRunner {
             unknown.resolve(
                     proposal.aborting("the transaction log did not answer in time"),
                     ifLocked::abortFailed,
-                    resolved -> {
-                        var unusedEnd = phases.start(
-                                resolved, facts.traceparent(), proposal, runtime.nanoTime(), SecondPhases.UNWATCHED);
-                    });
+                    resolved -> phases.start(resolved, facts.traceparent(), proposal, runtime.nanoTime()));
             return new Outcome.Unknown<>(gid, e);
         }
         if (isWritten(proposal, entry)) {
@@ -218,17 +214,12 @@ final class TransactionRunner {
 
     /** Starts the second phase, and waits for as much of it as the run's options say. */
     private void carryOut(TxnRecord entry, TxnProposal proposal, TxnFacts facts, TxnStart began, Phase2Wait wait) {
-        TxnTerms terms = began.terms();
-        FirstCommits commits = new FirstCommits(
-                entry.state().isCommit() && phases.isOurs(entry)
-                        ? entry.branches().stream().filter(terms.isAwaited()).toList()
-                        : List.of());
-        CompletableFuture<Boolean> end =
-                phases.start(entry, facts.traceparent(), proposal, began.nanos(), commits::attempted);
-        if (!terms.phase2Timeout().isZero()) {
-            wait.forAllBranches(end, terms.phase2Timeout());
-        } else if (!commits.isEmpty()) {
-            wait.forDatabases(commits, end, invisibleCommits);
+        StartedPhase phase = phases.start(entry, facts.traceparent(), proposal, began.nanos());
+        Duration chosen = began.terms().phase2Timeout();
+        if (chosen == null) {
+            wait.forFirstAttempts(phase, entry.state().isCommit(), invisibleCommits);
+        } else if (!chosen.isZero()) {
+            wait.forAllBranches(phase.end(), chosen);
         }
     }
 

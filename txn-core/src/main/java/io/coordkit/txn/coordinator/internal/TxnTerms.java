@@ -1,29 +1,23 @@
 package io.coordkit.txn.coordinator.internal;
 
 import io.coordkit.txn.spi.Operation;
-import io.coordkit.txn.spi.TxnBranch;
 import java.time.Duration;
 import java.util.List;
-import java.util.function.Predicate;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The caller's options for one transaction. Immutable.
  *
  * @param timeout how long the transaction may stay undecided
- * @param phase2Timeout the maximum wait, after the decision, until every branch has acknowledged it; zero for no wait
+ * @param phase2Timeout the maximum wait, after the decision, until every branch has acknowledged it; zero for no wait.
+ *     If null, the caller awaits the first attempt of every branch
  * @param rounds the operations that all branches are asked to do before the decision, one after the other
  * @param order the order of the calls in the first round
- * @param isAwaited the branches whose first commit attempt the caller awaits, until it chooses a {@code phase2Timeout}
  */
-public record TxnTerms(
-        Duration timeout,
-        Duration phase2Timeout,
-        List<Operation> rounds,
-        PrepareOrder order,
-        Predicate<TxnBranch> isAwaited) {
-    /** A timeout of 10 s, no wait after the decision, and one round of parallel calls. */
-    public static final TxnTerms DEFAULTS = new TxnTerms(
-            Duration.ofSeconds(10), Duration.ZERO, List.of(Operation.TRY), PrepareOrder.NONE, branch -> false);
+public record TxnTerms(Duration timeout, @Nullable Duration phase2Timeout, List<Operation> rounds, PrepareOrder order) {
+    /** A timeout of 10 s, and one round of parallel calls. */
+    public static final TxnTerms DEFAULTS =
+            new TxnTerms(Duration.ofSeconds(10), null, List.of(Operation.TRY), PrepareOrder.NONE);
 
     private static final Duration MIN = Duration.ofMillis(1);
     private static final Duration MAX = Duration.ofHours(1);
@@ -34,12 +28,7 @@ public record TxnTerms(
 
     /** The same options with another order of the calls. */
     public TxnTerms withOrder(PrepareOrder newOrder) {
-        return new TxnTerms(timeout, phase2Timeout, rounds, newOrder, isAwaited);
-    }
-
-    /** The same options, with a wait for the first commit attempt of these branches. */
-    public TxnTerms awaiting(Predicate<TxnBranch> branches) {
-        return new TxnTerms(timeout, phase2Timeout, rounds, order, branches);
+        return new TxnTerms(timeout, phase2Timeout, rounds, newOrder);
     }
 
     /**
@@ -47,8 +36,7 @@ public record TxnTerms(
      * all have voted yes.
      */
     public TxnTerms threePhase() {
-        return new TxnTerms(
-                timeout, phase2Timeout, List.of(Operation.CAN_COMMIT, Operation.PRE_COMMIT), order, isAwaited);
+        return new TxnTerms(timeout, phase2Timeout, List.of(Operation.CAN_COMMIT, Operation.PRE_COMMIT), order);
     }
 
     /** Whether this is a three-phase commit, in which the branches learn the result of the vote before the decision. */
@@ -62,7 +50,7 @@ public record TxnTerms(
      * @param newTimeout 1 ms to 1 hour
      */
     public TxnTerms withTimeout(Duration newTimeout) {
-        return new TxnTerms(checked("timeout", newTimeout, MIN), phase2Timeout, rounds, order, isAwaited);
+        return new TxnTerms(checked("timeout", newTimeout, MIN), phase2Timeout, rounds, order);
     }
 
     /**
@@ -71,8 +59,7 @@ public record TxnTerms(
      * @param newPhase2Timeout up to 1 hour; zero for no wait at all
      */
     public TxnTerms withPhase2Timeout(Duration newPhase2Timeout) {
-        return new TxnTerms(
-                timeout, checked("awaitPhase2", newPhase2Timeout, Duration.ZERO), rounds, order, branch -> false);
+        return new TxnTerms(timeout, checked("awaitPhase2", newPhase2Timeout, Duration.ZERO), rounds, order);
     }
 
     private static Duration checked(String field, Duration value, Duration min) {

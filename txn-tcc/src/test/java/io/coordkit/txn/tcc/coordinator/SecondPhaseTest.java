@@ -105,7 +105,7 @@ class SecondPhaseTest {
         PrintStream before = System.err;
         System.setErr(new PrintStream(logged, true, UTF_8));
         try (Tcc tcc = coordinator("first", silent)) {
-            tcc.begin("gid").timeout(LONG).run(tx -> tx.enlist(raw("stock"), new byte[0]));
+            tcc.begin("gid").timeout(LONG).awaitPhase2(Duration.ZERO).run(tx -> tx.enlist(raw("stock"), new byte[0]));
             tcc.admin().force("gid", true, "repaired\nERROR \u001b[2J");
         } finally {
             System.setErr(before);

@@ -19,6 +19,7 @@ import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
@@ -119,10 +120,14 @@ class RoutineRepeatsTest {
                 "coordkit.tcc.participants.bank", "app:both");
         try (Coordkit kit = Patiently.open(
                 () -> Coordkit.open(CoordkitConfig.fromMap(settings).withClients(Map.of("both", both))))) {
-            var unused = kit.tcc().begin("order").timeout(Shop.MAX_WAIT).run(tx -> {
-                tx.enlist(raw("stock"), new byte[1]);
-                return tx.enlist(raw("bank"), new byte[1]);
-            });
+            var unused = kit.tcc()
+                    .begin("order")
+                    .timeout(Shop.MAX_WAIT)
+                    .awaitPhase2(Duration.ZERO)
+                    .run(tx -> {
+                        tx.enlist(raw("stock"), new byte[1]);
+                        return tx.enlist(raw("bank"), new byte[1]);
+                    });
             awaitNote(kit, "(bank): 1 attempts");
             Section section = LiveSections.of(LiveParts.of(kit)).get(0);
             String seen = seen(section, "order");
