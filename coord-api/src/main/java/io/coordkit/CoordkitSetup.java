@@ -80,7 +80,8 @@ public final class CoordkitSetup {
     /**
      * Adds a participant that runs in another process. If a remote step of a declared {@linkplain #saga saga} names the
      * participant, it is used for sagas. Otherwise it is used for TCC transactions and two-phase commits. In the second
-     * case, also call {@link #listen}, so that the participant can ask this service for outcomes.
+     * case, also call {@link #listen}, so that the participant can ask this service for outcomes. Without a server,
+     * {@link #open} fails.
      *
      * @param url such as {@code http://stock:8080} or {@code grpc://stock:7002}
      * @param access has the secret that the other service requires

@@ -21,6 +21,9 @@ public final class CommonSetting {
             .unset("read from the pool")
             .help("The maximum size of your [pool](../production/pools.md#the-size-of-the-pool). It applies only if"
                     + " Coordkit cannot detect the size.");
+    public static final Setting<Boolean> REQUIRE_SERVER = TABLE.flag("require-server", true)
+            .help("Whether a service that calls remote participants fails at startup if it has no server for their"
+                    + " [outcome queries](../guides/other-services.md#outcome-queries).");
 
     static final SettingTable IDS = new SettingTable("coordkit.ids.<tag>.");
     public static final Setting<String> ID_TYPE = IDS.text("type", "name")

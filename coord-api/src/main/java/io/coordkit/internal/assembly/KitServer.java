@@ -16,6 +16,7 @@ import io.coordkit.txn.internal.TransportProvider;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import java.io.IOException;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -35,6 +36,7 @@ import org.slf4j.LoggerFactory;
 final class KitServer implements WorkGate.Owner {
     private static final Logger log = LoggerFactory.getLogger(Coordkit.class);
 
+    private final PartSettings settings;
     private final ServiceDescription declared;
     private final CompletableFuture<?> kitStart;
     private final boolean serves;
@@ -44,6 +46,7 @@ final class KitServer implements WorkGate.Owner {
     private volatile TransportProvider.@Nullable Served forOwnServer;
 
     KitServer(PartSettings settings, CompletableFuture<?> kitStart) {
+        this.settings = settings;
         this.declared = settings.service();
         this.kitStart = kitStart;
         boolean isReachable = declared.listening != null || declared.usesOwnServer;
@@ -56,16 +59,16 @@ final class KitServer implements WorkGate.Owner {
         isAsked = !declared.remotes(false).isEmpty()
                 || settings.isSet("tcc.participants")
                 || settings.isSet("two-phase.participants");
-        if (!isReachable && isAsked && declared.database != null) {
-            log.warn("Participants in other processes cannot ask this service for outcomes. If it dies before a"
-                    + " decision, their reservations stay. Call listen(address, access) or useOwnServer(), unless"
-                    + " your server already answers with kit.tcc().inquiries()");
-        }
     }
 
     void start(HostedParticipants participants, Map<String, InquiryEndpoint> logs) {
         if (declared.usesOwnServer) {
             forOwnServer = served(participants, logs);
+        } else if (declared.listening == null) {
+            OutcomeQueries.requireNone(
+                    settings,
+                    List.of("tcc", "two-phase"),
+                    "With Coordkit.on, call listen(address, access) or useOwnServer()");
         }
         if (declared.listening != null) {
             start(declared.listening, served(participants, logs));

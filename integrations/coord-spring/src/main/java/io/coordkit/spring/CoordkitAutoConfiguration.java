@@ -77,6 +77,7 @@ public class CoordkitAutoConfiguration {
                 HookBean.runner(beans),
                 threads,
                 new StartOrder(beans),
+                new ServerBeans(beans, environment),
                 PartCloser.addTo(beans, beans.getBean("coordkitWork", ApplicationWork.class)));
     }
 

@@ -36,6 +36,7 @@ final class CoordkitParts {
     private final HookRunner hook;
     private final Threads threads;
     private final StartOrder order;
+    private final ServerBeans servers;
     private final PartCloser closer;
     private final Stores stores = new Stores();
 
@@ -50,6 +51,7 @@ final class CoordkitParts {
             HookRunner hook,
             Threads threads,
             StartOrder order,
+            ServerBeans servers,
             PartCloser closer) {
         this.settings = settings;
         this.clients = clients;
@@ -57,6 +59,7 @@ final class CoordkitParts {
         this.hook = hook;
         this.threads = threads;
         this.order = order;
+        this.servers = servers;
         this.closer = closer;
         this.leasingBeans = settings.keySet().stream()
                 .map(WORKER_STORE::matcher)
@@ -95,6 +98,7 @@ final class CoordkitParts {
             }
         }
         PartSettings service = describe(part.name(), bean);
+        servers.requireFor(part.name(), service);
         local.forEach(service.runtime()::addEndpoint);
         if (isSet("coordkit." + part.name() + ".name")) {
             order.beforeNamedCoordinator();

@@ -14,6 +14,7 @@ import io.grpc.Server;
 import io.grpc.ServerBuilder;
 import java.io.IOException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
@@ -36,6 +37,24 @@ class OwnGrpcServerTest {
     }
 
     @Test
+    void callerOfRemoteParticipants_startsOnlyWithAServer_orIfItNeedsNone() {
+        var caller = BeanStartTest.withoutLog()
+                .withBean(DataSource.class, BeanStartTest::database)
+                .withPropertyValues(
+                        "coordkit.tcc.log=app:database", "coordkit.tcc.participants.stock=grpc://localhost:1");
+
+        caller.run(context -> assertThat(context)
+                .getFailure()
+                .rootCause()
+                .hasMessageContainingAll("[stock] cannot ask this service", "coordkit.http.secret"));
+        List.of(
+                        caller.withUserConfiguration(OwnServer.class),
+                        caller.withPropertyValues("coordkit.http.secret=a-secret-of-this-test"),
+                        caller.withPropertyValues("coordkit.require-server=false"))
+                .forEach(each -> each.run(context -> assertThat(context).hasNotFailed()));
+    }
+
+    @Test
     void coordinator_callsTheParticipantThroughTheServer() {
         DataSource source = BeanStartTest.database();
         OutsideBeanTest.Payments payments = new OutsideBeanTest.Payments();
@@ -53,6 +72,7 @@ class OwnGrpcServerTest {
                     try (Coordkit caller = Coordkit.on(source)
                             .name("shop")
                             .settings(CoordkitConfig.fromMap(Map.of("coordkit.tcc.participants.card", url)))
+                            .set("coordkit.require-server", "false")
                             .open()) {
                         Outcome<String> paid = caller.tcc()
                                 .begin("trip")

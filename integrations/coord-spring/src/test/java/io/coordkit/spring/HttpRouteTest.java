@@ -203,6 +203,8 @@ class HttpRouteTest {
                 "orders",
                 "coordkit.tcc.endpoints.secret",
                 SECRET,
+                "coordkit.require-server",
+                "false",
                 "coordkit.tcc.participants.echo",
                 url(route).toString())))) {
             assertThat(caller.tcc().begin("g1").timeout(MAX_WAIT).run(tx -> tx.call(echo, form)))

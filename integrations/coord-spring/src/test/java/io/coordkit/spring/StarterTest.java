@@ -92,6 +92,7 @@ class StarterTest {
                         "coordkit.tcc.log=app:database",
                         "coordkit.tcc.participants.stock=app:stock",
                         "coordkit.tcc.participants.inventory=app:inventoryChannel",
+                        "coordkit.require-server=false",
                         "inventory.port=" + inventory.getPort())
                 .run();
     }

@@ -125,6 +125,7 @@ class KitHookTest {
                     .hook(recording)
                     .participant(ROOMS, url, access)
                     .participant(WALLET, url, access)
+                    .set("coordkit.require-server", "false")
                     .destination("mail", url, access)
                     .saga(TRIP)
                     .open()) {

@@ -77,6 +77,7 @@ class ForgottenDeclarationsTest {
                         .open();
                 Coordkit kit = Coordkit.on(shop.pool)
                         .participant(STOCK, "http://localhost:" + warehouse.port(), ACCESS)
+                        .set("coordkit.require-server", "false")
                         .open()) {
             assertThat(kit.tcc().begin("order-1").timeout(MAX_WAIT).run(tx -> tx.enlist(STOCK, "atlas")))
                     .isInstanceOf(Outcome.Aborted.class)

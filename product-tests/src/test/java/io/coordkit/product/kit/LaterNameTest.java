@@ -37,6 +37,7 @@ class LaterNameTest {
             try (first;
                     Coordkit unnamed = Coordkit.on(shopDb.pool)
                             .participant(STOCK, host + first.port(), access)
+                            .set("coordkit.require-server", "false")
                             .open()) {
                 unnamed.tcc()
                         .begin("order-1")

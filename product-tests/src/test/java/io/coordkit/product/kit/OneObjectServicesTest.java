@@ -198,6 +198,7 @@ class OneObjectServicesTest {
                 Coordkit stranger = Coordkit.on(shopDb.pool)
                         .name("shop")
                         .participant(STOCK, scheme + "://localhost:" + warehouse.port(), access(scheme, "post"))
+                        .set("coordkit.require-server", "false")
                         .open()) {
             assertThat(stranger.tcc()
                             .begin("order-1")

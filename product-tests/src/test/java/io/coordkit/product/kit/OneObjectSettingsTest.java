@@ -9,6 +9,7 @@ import static org.junit.jupiter.params.provider.Arguments.argumentSet;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.Coordkit;
+import io.coordkit.CoordkitConfig;
 import io.coordkit.CoordkitSetup;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
@@ -21,13 +22,16 @@ import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantSteps;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.http.HttpAccess;
+import io.coordkit.txn.http.HttpEndpoints;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import java.net.InetAddress;
 import java.net.InetSocketAddress;
+import java.net.URI;
 import java.net.URL;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.UnaryOperator;
@@ -263,6 +267,13 @@ class OneObjectSettingsTest {
                 mistake(
                         "the code declares that too",
                         setup -> setup.participant(STOCK, URL, ACCESS).set("coordkit.tcc.participants.stock", URL)),
+                mistake("[stock] cannot ask this service", setup -> setup.participant(STOCK, URL, ACCESS)),
+                mistake("listen(address, access)", setup -> setup.set("coordkit.two-phase.participants.stock", URL)),
+                mistake(
+                        "coordkit.require-server=false",
+                        setup -> setup.settings(CoordkitConfig.fromMap(
+                                        Map.of("coordkit.tcc.participants.stock", "app:stock"))
+                                .withClients(Map.of("stock", HttpEndpoints.participant(URI.create(URL), ACCESS))))),
                 mistake(
                         "has an access of its own",
                         setup -> setup.participant(STOCK, URL, ACCESS)
@@ -294,6 +305,7 @@ class OneObjectSettingsTest {
                 Coordkit kit = Coordkit.on(shop.pool)
                         .participant(ParticipantType.of("eu.stock", Codec.text()), url(receiver), ACCESS)
                         .destination("eu.mail", url(receiver), ACCESS)
+                        .set("coordkit.require-server", "false")
                         .set("coordkit.tcc.participants.eu.payments", url(receiver))
                         .set("coordkit.sagas.participants.eu.payments", url(receiver))
                         .set("coordkit.two-phase.participants.eu.payments", url(receiver))

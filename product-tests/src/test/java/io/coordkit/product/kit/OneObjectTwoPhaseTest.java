@@ -115,6 +115,7 @@ class OneObjectTwoPhaseTest {
         try (Coordkit warehouse = warehouse(TccSteps.of((step, book) -> null, stuck, stuck));
                 Coordkit shop = shop().settings(log)
                         .participant(STOCK, "http://localhost:" + warehouse.port(), ACCESS)
+                        .set("coordkit.require-server", "false")
                         .open()) {
             shop.twoPhase()
                     .begin("order-1")

@@ -83,8 +83,9 @@ class AbortReasonTest {
                 .asksNobody()
                 .listen(new InetSocketAddress("localhost", 0), access)
                 .open()) {
-            assertNamesTheCauseInTcc(
-                    Coordkit.on(shop.pool).participant(STOCK, scheme + "://localhost:" + warehouse.port(), access));
+            assertNamesTheCauseInTcc(Coordkit.on(shop.pool)
+                    .participant(STOCK, scheme + "://localhost:" + warehouse.port(), access)
+                    .set("coordkit.require-server", "false"));
         }
     }
 

@@ -133,6 +133,7 @@ class CauseFirstTest {
                     .set("coordkit.sagas.call-timeout", "1m")
                     .participant(STOCK, url, access)
                     .participant(PACKER, url, access)
+                    .set("coordkit.require-server", "false")
                     .destination("mail", url, access)
                     .saga(saga)
                     .open()) {

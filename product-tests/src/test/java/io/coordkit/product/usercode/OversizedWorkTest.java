@@ -61,7 +61,9 @@ class OversizedWorkTest {
                 .listen(new InetSocketAddress("localhost", 0), access)
                 .open()) {
             String url = way + "://localhost:" + warehouse.port();
-            assertSizesAreNamed(setup.participant(STOCK, url, access).participant(PACKER, url, access));
+            assertSizesAreNamed(setup.participant(STOCK, url, access)
+                    .participant(PACKER, url, access)
+                    .set("coordkit.require-server", "false"));
         }
     }
 

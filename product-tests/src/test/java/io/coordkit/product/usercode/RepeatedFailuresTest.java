@@ -85,6 +85,7 @@ class RepeatedFailuresTest {
                 Coordkit kit = Coordkit.on(shop.pool)
                         .name("shop")
                         .participant(STOCK, "http://localhost:" + warehouse.port(), ACCESS)
+                        .set("coordkit.require-server", "false")
                         .open()) {
             order(kit);
             assertOneStackTrace("Its coordinator repeats the call");

@@ -45,6 +45,7 @@ public final class Main {
                         .set("coordkit.ids.event.window", "1s")
                         .set("coordkit.ids.event.patience", "1m")
                         .participant(STOCK, "grpc://127.0.0.1:" + port, Access.open())
+                        .set("coordkit.require-server", "false")
                         .open()) {
             System.out.println("segment ID " + shop.ids("order").next());
             System.out.println("Snowflake ID " + shop.ids("event").next());

@@ -81,6 +81,7 @@ public final class Main {
                 .build()
                 .start();
         settings.put("coordkit.tcc.participants.stock", "grpc://127.0.0.1:" + server.getPort());
+        settings.put("coordkit.require-server", "false");
         try (Coordkit kit = Coordkit.open(CoordkitConfig.fromMap(settings))) {
             Outcome<String> outcome = kit.tcc().begin("order-1").run(tx -> {
                 tx.enlist(ParticipantType.of("stock", Codec.bytes()), new byte[0]);

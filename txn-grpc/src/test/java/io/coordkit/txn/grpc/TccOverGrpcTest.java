@@ -238,6 +238,7 @@ class TccOverGrpcTest {
         properties.setProperty("coordkit.tcc.jdbc-url", "jdbc:h2:mem:props;DB_CLOSE_DELAY=-1;WRITE_DELAY=0");
         properties.setProperty("coordkit.tcc.user", "sa");
         properties.setProperty("coordkit.tcc.participants.stock", "grpc://127.0.0.1:" + near.port());
+        properties.setProperty("coordkit.require-server", "false");
         properties.setProperty("coordkit.tcc.retry-max", "PT1S");
         try (Coordkit kit = Coordkit.open(CoordkitConfig.fromProperties(properties))) {
             Outcome<String> outcome =

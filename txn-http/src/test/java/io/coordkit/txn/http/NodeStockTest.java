@@ -110,6 +110,7 @@ class NodeStockTest {
             settings.setProperty("coordkit.tcc.home", "orders");
             settings.setProperty("coordkit.tcc.participants.stock", stock.url().toString());
             settings.setProperty("coordkit.tcc.endpoints.secret", SECRET);
+            settings.setProperty("coordkit.require-server", "false");
             try (Coordkit kit = Patiently.open(() -> Coordkit.open(CoordkitConfig.fromProperties(settings)))) {
                 log.complete(kit.tcc().inquiries());
                 orders.accept(kit.tcc());
