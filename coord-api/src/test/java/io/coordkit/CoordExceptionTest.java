@@ -14,11 +14,13 @@ import io.coordkit.id.WorkerLeaseLostException;
 import io.coordkit.lock.LockLostException;
 import io.coordkit.lock.LockTimeoutException;
 import io.coordkit.lock.LockUnreachableException;
+import io.coordkit.txn.AlreadyCommittedException;
 import io.coordkit.txn.LogUnavailableException;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.OutcomeUnknownException;
 import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.RefusedException;
+import io.coordkit.txn.ReusedGidException;
 import io.coordkit.txn.TryFailedException;
 import io.coordkit.txn.TxnAbortedException;
 import io.coordkit.txn.TxnException;
@@ -66,7 +68,9 @@ class CoordExceptionTest {
                     REFUSED),
             Map.entry(new CallFailedException("CONFIRM failed", new IOException("full")), OUTCOME_UNKNOWN),
             Map.entry(new ClosingException("g1", "participant", null), OUTCOME_UNKNOWN),
-            Map.entry(new OtherWorkException("g1", "in another database"), OUTCOME_UNKNOWN),
+            Map.entry(new OtherWorkException("g1", "in another database"), REFUSED),
+            Map.entry(new ReusedGidException("g1", "other requests", null), REFUSED),
+            Map.entry(new AlreadyCommittedException("g1", null), OUTCOME_UNKNOWN),
             Map.entry(new OutcomeUnknownException("g1", null), OUTCOME_UNKNOWN),
             Map.entry(new WorkFailedException("g1", new IOException("full")), REFUSED),
             Map.entry(new UnreadableEntryException("g1", "damaged", null), OUTCOME_UNKNOWN));

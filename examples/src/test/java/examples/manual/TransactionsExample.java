@@ -23,7 +23,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import javax.sql.DataSource;
 
-/** The Java of docs/guides/transactions.md, and that for gRPC in docs/reference/opening.md. */
+/** The Java of docs/guides/transactions.md and its reference, and that for gRPC in docs/reference/opening.md. */
 final class TransactionsExample {
     private TransactionsExample() {}
 

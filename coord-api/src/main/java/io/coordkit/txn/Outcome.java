@@ -1,5 +1,8 @@
 package io.coordkit.txn;
 
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
 /**
  * The outcome of a distributed transaction, as far as it is known when {@code run} returns. Immutable.
  *
@@ -32,11 +35,38 @@ public sealed interface Outcome<T> {
     /**
      * The transaction is committed, and the decision is durable. Every branch has been confirmed or will be.
      *
-     * @param value what the body returned in this run, even if an earlier run had already committed the gid. Null if
-     *     an earlier run had committed a two-phase commit, and the body failed in this run. With {@code runOrLoad}, a
-     *     retry has the loaded value instead
+     * <p>A retry of a committed gid gets the first run's value. The log stores that value if it is null, a text of up to
+     * 1 KiB in UTF-8, a boxed primitive, a {@code BigInteger}, a {@code BigDecimal} or a {@code UUID}. Of longer texts,
+     * enums, and records and lists of all these, the log stores a digest, and the retry must return an equal value
+     * itself. In all other cases, the retry throws an {@link AlreadyCommittedException}, unless it uses
+     * {@code runOrLoad}.
+     *
+     * @param value what the body returned in the run that has made the commit, or what {@code runOrLoad} has loaded
+     * @param isDuplicate false if this run has made the commit. True if another run has, and if {@code runOnce} cannot
+     *     tell after a lost answer. A retry's outcome equals the first one, so {@code equals} and {@code toString}
+     *     ignore this component
      */
-    record Committed<T>(String gid, T value) implements Outcome<T> {}
+    record Committed<T>(String gid, T value, boolean isDuplicate) implements Outcome<T> {
+        /** Creates the outcome of the run that has made the commit. */
+        public Committed(String gid, T value) {
+            this(gid, value, false);
+        }
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof Committed<?> that && gid.equals(that.gid) && Objects.equals(value, that.value);
+        }
+
+        @Override
+        public int hashCode() {
+            return Objects.hash(gid, value);
+        }
+
+        @Override
+        public String toString() {
+            return "Committed[gid=" + gid + ", value=" + value + "]";
+        }
+    }
 
     /**
      * The transaction is aborted, and the decision is durable. Every branch has been cancelled or will be.
@@ -61,17 +91,8 @@ public sealed interface Outcome<T> {
      * either committed or aborted, and all its branches will follow that decision. Ask {@link TxnService#outcome}
      * later.
      *
-     * <p>Three more cases have this outcome. In all, the gid is committed, usually by an earlier run:
-     *
-     * <ul>
-     *   <li>This run uses {@link TccTransaction#call}, and it fails or calls a branch that the committed run did not
-     *       have. This run then has no value to return.
-     *   <li>{@code runOrLoad} cannot load the stored value.
-     *   <li>The gid was used for other work. Coordkit notices this if one transaction is TCC and the other a two-phase
-     *       commit. It also notices if both have branches, but no participant in common.
-     * </ul>
-     *
-     * <p>In the last case, {@link TxnService#outcome} describes the other work, and not this run.
+     * <p>The retry of a committed gid also has this outcome if {@code runOrLoad} cannot load the value. So does a TCC
+     * retry whose body fails, if the log has stored the commit without a value.
      */
     record Unknown<T>(String gid, Throwable cause) implements Outcome<T> {}
 }

@@ -1,6 +1,5 @@
 package io.coordkit.txn;
 
-import io.coordkit.txn.internal.OtherWorkException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -15,11 +14,8 @@ public final class OutcomeUnknownException extends TxnException {
     /** Creates the exception for the transaction with that ID. */
     public OutcomeUnknownException(String gid, @Nullable Throwable cause) {
         super(
-                cause instanceof OtherWorkException
-                        ? String.valueOf(cause.getMessage())
-                        : "The outcome of transaction '" + gid
-                                + "' is not known here, and it may be committed. Ask outcome(gid)"
-                                + " before you repeat the work under another gid",
+                "The outcome of transaction '" + gid + "' is not known here, and it may be committed. Ask outcome(gid)"
+                        + " before you repeat the work under another gid",
                 cause);
         this.gid = gid;
     }

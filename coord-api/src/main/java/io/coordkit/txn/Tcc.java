@@ -59,12 +59,14 @@ public interface Tcc extends TxnService {
          * {@link TxnException}, even if the outer body catches the failure.
          *
          * <p>If an earlier run with the same transaction ID ({@code gid}) is already decided, the result is that
-         * decision. Branches that have taken effect do not take effect again. Branches that the earlier run did not
-         * enlist take no effect. The value of an {@link Outcome.Committed} is that of this body. For the first run's value,
-         * use {@link #runOrLoad(TccBody, Callable)}.
+         * decision. After a commit, this run has no effect, and returns {@linkplain Outcome.Committed the first run's
+         * value}, even if its own body fails.
          *
-         * @throws LogUnavailableException if the log has not answered for the length of the coordinator's lease. No
-         *     participant was called, and the gid can be run again
+         * @throws ReusedGidException if an earlier run has committed the gid with other requests
+         * @throws AlreadyCommittedException if an earlier run has committed the gid, and its value cannot be returned
+         * @throws LogUnavailableException if the log has not answered for the length of the coordinator's lease, or
+         *     does not tell whether an earlier run has committed a gid whose body has failed. No participant was
+         *     called, and the gid can be run again
          * @throws InterruptedException if the thread is interrupted while the branches are tried. The transaction is
          *     then aborted. If the log does not confirm the abort, this method returns {@link Outcome.Unknown} instead,
          *     and the thread stays interrupted
@@ -90,11 +92,11 @@ public interface Tcc extends TxnService {
 
         /**
          * Does the same as {@link #run(TccBody)}, but a retry of a committed gid returns the first run's result, which
-         * {@code stored} loads from your tables. Use this if each run of the body returns another value, such as a new
-         * order ID.
+         * {@code stored} loads from your tables. Use this if the log cannot store the value, or if a request contains a
+         * time or a fresh ID: the requests are not compared with those of the commit.
          *
-         * <p>{@code stored} runs on this thread whenever this run cannot prove that it has made the commit, so rarely
-         * after a first run too. It runs when all branches have committed. This method waits for that until the
+         * <p>{@code stored} runs on this thread unless this run has made the commit. It runs when all branches
+         * have committed. This method waits for that until the
          * transaction's timeout, but for at least 1 s. If the wait ends or {@code stored} throws an exception, the outcome
          * is {@link Outcome.Unknown}. A call that joins an outer transaction ignores {@code stored}.
          */
@@ -106,12 +108,12 @@ public interface Tcc extends TxnService {
 
     /**
      * The body of a transaction, which adds its branches. If the body throws an exception, {@code run} throws the same
-     * exception, and the enlisted branches are not tried.
+     * exception, unless an earlier run has committed the gid. The enlisted branches are not tried.
      *
      * <p>The body may throw after it has already run some tries through {@link TccTransaction#call}. The transaction is
      * then aborted, and these branches are cancelled. If the exception is a {@link TryFailedException}, {@code run}
-     * returns {@link Outcome.Aborted}. It throws any other exception. But if the log does not confirm the abort, or an
-     * earlier run has committed the gid, {@code run} returns {@link Outcome.Unknown}.
+     * returns {@link Outcome.Aborted}. It throws any other exception. But if the log does not confirm the abort,
+     * {@code run} returns {@link Outcome.Unknown}.
      */
     @FunctionalInterface
     interface TccBody<T> {

@@ -99,9 +99,12 @@ public interface TwoPhase extends TxnService {
          *
          * <p>If an earlier run with the same transaction ID ({@code gid}) is already decided, the writes of this body
          * are rolled back, and the result is the earlier decision. This also holds if this body fails, for example on a
-         * duplicate key. The value of an {@link Outcome.Committed} is that of this body, or null if it has failed. For
-         * the first run's value, use {@link #runOrLoad(TwoPhaseBody, Callable)}.
+         * duplicate key. A commit has {@linkplain Outcome.Committed the first run's value}. The SQL of the two bodies is
+         * not compared.
          *
+         * @throws ReusedGidException if an earlier run has committed the gid with other requests to participants, or
+         *     only in other databases
+         * @throws AlreadyCommittedException if an earlier run has committed the gid, and its value cannot be returned
          * @throws TxnException if the body failed with a checked exception, which is the cause. An unchecked exception
          *     is thrown as it is. In both cases, everything that this run has written is rolled back
          * @throws LogUnavailableException if the log has not answered for the length of the coordinator's lease. No
@@ -136,11 +139,11 @@ public interface TwoPhase extends TxnService {
 
         /**
          * Does the same as {@link #run(TwoPhaseBody)}, but a retry of a committed gid returns the first run's result, which
-         * {@code stored} loads from your tables. Use this if each run of the body returns another value, such as a new
-         * order ID.
+         * {@code stored} loads from your tables. Use this if the log cannot store the value, or if a request contains a
+         * time or a fresh ID: the requests are not compared with those of the commit.
          *
-         * <p>{@code stored} runs on this thread whenever this run cannot prove that it has made the commit, so rarely
-         * after a first run too. It runs when all branches have committed. This method waits for that until the
+         * <p>{@code stored} runs on this thread unless this run has made the commit. It runs when all branches
+         * have committed. This method waits for that until the
          * transaction's timeout, but for at least 1 s. If the wait ends or {@code stored} throws an exception, the outcome
          * is {@link Outcome.Unknown}. A call that joins an outer transaction ignores {@code stored}.
          */

@@ -27,7 +27,7 @@ public interface TxnService extends AutoCloseable {
      *
      * <p><b>Several processes</b> or coordinators do not share a run. Until the log has a decision, each of them may
      * run its own {@code work}, also at the same time or after a crash. All get the same decision, and each branch
-     * takes effect at most once. So every run must enlist the same branches, and its other side effects must be
+     * takes effect at most once. So every run must enlist the same participants, and its other side effects must be
      * idempotent.
      *
      * <p>The default implementation shares no runs between callers. A wrapper of a service must forward this method.
@@ -35,12 +35,12 @@ public interface TxnService extends AutoCloseable {
      * @param wait how long to wait for other callers and after an unknown outcome, in total: zero to 1 day. The time of
      *     the caller's own work does not count. A read of the log that has begun is not cut short
      * @param work runs the transaction with this gid on this service, on the caller's thread
-     * @return {@link Outcome.Committed} or {@link Outcome.Aborted}. It has no value, because the log stores none
+     * @return {@link Outcome.Committed} or {@link Outcome.Aborted}. It has no value
      * @throws OutcomeUnknownException if the wait ends without a decision. An interrupt ends the wait too, and the
-     *     thread stays interrupted. Call this method again later. The exception is also thrown if the gid was already
-     *     committed for {@linkplain Outcome.Unknown other work}. But if the log has that decision from the start,
-     *     {@code work} does not run, and the participants cannot be compared. The mistake is then noticed only if one
-     *     transaction is TCC and the other a two-phase commit
+     *     thread stays interrupted. Call this method again later.
+     * @throws ReusedGidException if TCC has committed the gid of a two-phase commit, or the reverse. Also if the work
+     *     has run, and has no participant in common with the commit. Requests are not compared, so they may contain a
+     *     time or a fresh ID
      * @throws TxnException if the log cannot be read at first, for example a {@link LogUnavailableException}. The work
      *     of this caller has not run then
      * @throws IllegalStateException if this method is called inside its own work, or inside the body of a transaction

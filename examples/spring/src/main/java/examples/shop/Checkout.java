@@ -3,6 +3,7 @@ package examples.shop;
 import io.coordkit.spring.Participants;
 import io.coordkit.txn.OutcomeUnknownException;
 import io.coordkit.txn.ParticipantType;
+import io.coordkit.txn.ReusedGidException;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TxnAbortedException;
 import org.springframework.http.HttpStatus;
@@ -46,6 +47,12 @@ class Checkout {
     @ResponseStatus(HttpStatus.CONFLICT)
     String aborted(TxnAbortedException aborted) {
         return aborted.getMessage() + "\n";
+    }
+
+    @ExceptionHandler(ReusedGidException.class)
+    @ResponseStatus(HttpStatus.CONFLICT)
+    String reused() {
+        return "An order with this key has been placed already, with another content or price.\n";
     }
 
     @ExceptionHandler(OutcomeUnknownException.class)

@@ -1,8 +1,10 @@
 package io.coordkit.txn.internal;
 
 import io.coordkit.internal.concurrent.Backoff;
+import io.coordkit.txn.AlreadyCommittedException;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.OutcomeUnknownException;
+import io.coordkit.txn.ReusedGidException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnService;
 import io.coordkit.txn.TxnStatus;
@@ -60,11 +62,7 @@ public final class SingleRuns {
         if (wait.isNegative() || wait.compareTo(MAX_WAIT) > 0) {
             throw new IllegalArgumentException("wait must be between zero and " + MAX_WAIT + ", was " + wait);
         }
-        try {
-            return runOrShare(gid, nanos.getAsLong() + wait.toNanos(), work);
-        } catch (OtherWorkException e) {
-            throw new OutcomeUnknownException(gid, e);
-        }
+        return runOrShare(gid, nanos.getAsLong() + wait.toNanos(), work);
     }
 
     private Outcome<Void> runOrShare(String gid, long end, TxnService.Run work) throws InterruptedException {
@@ -80,7 +78,7 @@ public final class SingleRuns {
             await(other, gid, end);
             Outcome<?> shared = other.outcome;
             if (shared != null) {
-                return decided(shared, end);
+                return shared instanceof Outcome.Committed ? committed(gid, true) : decided(shared, end);
             }
         }
     }
@@ -89,7 +87,7 @@ public final class SingleRuns {
     private Outcome<Void> take(Turn turn, String gid, long left, TxnService.Run work) throws InterruptedException {
         try {
             Optional<TxnStatus> earlier = outcomes.apply(gid);
-            Outcome<?> outcome = earlier.isPresent() ? outcomeOf(earlier.get()) : checked(gid, work.run());
+            Outcome<?> outcome = earlier.isPresent() ? outcomeOf(earlier.get()) : checked(gid, run(gid, work));
             turn.outcome = outcome;
             Outcome<Void> decided = decided(outcome, nanos.getAsLong() + left);
             turn.outcome = decided;
@@ -98,6 +96,22 @@ public final class SingleRuns {
             turns.remove(gid);
             turn.ended.countDown();
         }
+    }
+
+    /** Another process may commit the gid first, with its own time or ID in its requests and in its value. */
+    private static Outcome<?> run(String gid, TxnService.Run work) throws InterruptedException {
+        try {
+            return work.run();
+        } catch (AlreadyCommittedException e) {
+            if (!e.gid().equals(gid)) {
+                throw e;
+            }
+        } catch (ReusedGidException e) {
+            if (!e.gid().equals(gid) || e instanceof OtherWorkException) {
+                throw e;
+            }
+        }
+        return committed(gid, true);
     }
 
     private static Outcome<?> checked(String gid, Outcome<?> outcome) {
@@ -129,21 +143,20 @@ public final class SingleRuns {
         }
         return outcome instanceof Outcome.Aborted<?> aborted
                 ? new Outcome.Aborted<>(aborted.gid(), aborted.reason())
-                : committed(outcome.gid());
+                : committed(outcome.gid(), ((Outcome.Committed<?>) outcome).isDuplicate());
     }
 
     /** Only reads. The coordinator that got no answer retries its request by itself. */
     private TxnStatus awaitDecision(Outcome.Unknown<?> unknown, long end) {
         Throwable cause = unknown.cause();
         for (int polls = 1; !Thread.currentThread().isInterrupted(); polls++) {
-            if (cause instanceof OtherWorkException) {
-                break; // the commit in the log is not the outcome of this run
-            }
             try {
                 Optional<TxnStatus> status = outcomes.apply(unknown.gid());
                 if (status.isPresent()) {
                     return status.get();
                 }
+            } catch (OtherWorkException e) {
+                throw e;
             } catch (TxnException e) {
                 cause = e;
             } catch (IllegalStateException closed) {
@@ -160,12 +173,12 @@ public final class SingleRuns {
 
     private static Outcome<Void> outcomeOf(TxnStatus status) {
         return status.state().isCommit()
-                ? committed(status.gid())
+                ? committed(status.gid(), true)
                 : new Outcome.Aborted<>(status.gid(), status.reason());
     }
 
     @SuppressWarnings("NullAway") // null is the only value of Void
-    private static Outcome<Void> committed(String gid) {
-        return new Outcome.Committed<>(gid, null);
+    private static Outcome<Void> committed(String gid, boolean isDuplicate) {
+        return new Outcome.Committed<>(gid, null, isDuplicate);
     }
 }

@@ -20,9 +20,19 @@ import org.jspecify.annotations.Nullable;
  *     {@code traceparent}, version 00; empty if there is none. A malformed value is dropped, as the W3C standard
  *     demands
  * @param businessCode the participant's own code for its refusal; empty if there is none
+ * @param value what a retry needs to return the value of the committed run: up to {@value #MAX_VALUE} printable ASCII
+ *     characters, which only coordinators interpret; empty for an abort or if unknown
  */
 public record TxnFacts(
-        String kind, @Nullable AbortCode abortCode, String abortParticipant, String traceparent, String businessCode) {
+        String kind,
+        @Nullable AbortCode abortCode,
+        String abortParticipant,
+        String traceparent,
+        String businessCode,
+        String value) {
+    /** The longest {@link #value}, in characters. */
+    public static final int MAX_VALUE = 1_400;
+
     private static final Pattern KIND = Pattern.compile("[a-z0-9-]{0,16}");
     private static final Pattern TRACEPARENT =
             Pattern.compile("00-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}");
@@ -51,7 +61,17 @@ public record TxnFacts(
         traceparent = TRACEPARENT.matcher(traceparent).matches() ? traceparent : "";
     }
 
-    /** Creates facts without a business code. */
+    /** Creates facts without a value. */
+    public TxnFacts(
+            String kind,
+            @Nullable AbortCode abortCode,
+            String abortParticipant,
+            String traceparent,
+            String businessCode) {
+        this(kind, abortCode, abortParticipant, traceparent, businessCode, "");
+    }
+
+    /** Creates facts without a business code and a value. */
     public TxnFacts(String kind, @Nullable AbortCode abortCode, String abortParticipant, String traceparent) {
         this(kind, abortCode, abortParticipant, traceparent, "");
     }
@@ -89,7 +109,7 @@ public record TxnFacts(
 
     /** Returns a copy of these facts with that kind of coordinator. */
     public TxnFacts ofKind(String newKind) {
-        return new TxnFacts(newKind, abortCode, abortParticipant, traceparent, businessCode);
+        return new TxnFacts(newKind, abortCode, abortParticipant, traceparent, businessCode, value);
     }
 
     /**
@@ -108,11 +128,16 @@ public record TxnFacts(
 
     /** Returns a copy of these facts for a commit, without a cause of an abort. */
     public TxnFacts committed() {
-        return new TxnFacts(kind, null, "", traceparent);
+        return new TxnFacts(kind, null, "", traceparent, "", value);
     }
 
     /** Returns a copy of these facts with that trace. */
     public TxnFacts tracedBy(String newTraceparent) {
-        return new TxnFacts(kind, abortCode, abortParticipant, newTraceparent, businessCode);
+        return new TxnFacts(kind, abortCode, abortParticipant, newTraceparent, businessCode, value);
+    }
+
+    /** Returns a copy of these facts with that {@link #value}. */
+    public TxnFacts withValue(String newValue) {
+        return new TxnFacts(kind, abortCode, abortParticipant, traceparent, businessCode, newValue);
     }
 }

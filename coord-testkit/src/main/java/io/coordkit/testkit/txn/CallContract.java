@@ -13,6 +13,7 @@ import io.coordkit.testkit.txn.UnreliableLog.Fate;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
+import io.coordkit.txn.ReusedGidException;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.Tcc.TccBody;
 import io.coordkit.txn.TccTransaction;
@@ -140,16 +141,16 @@ public abstract class CallContract extends CoordinatorFixture {
     }
 
     @Test
-    final void T78_anEarlierCommitStands_andARunWithoutAValueIsUnknown() throws Exception {
+    final void T78_anEarlierCommitStands_andARunThatFailsGetsItsValue() throws Exception {
         TxnLog log = log();
         Tcc tcc = coordinator(log);
         Outcome<String> first = run(tcc, CallContract::bothCalls);
         awaitState(log, TxnState.COMMITTED);
 
         assertThat(run(tcc, CallContract::bothCalls)).isEqualTo(first);
-        assertThat(run(tcc, this::failAfterACall)).isInstanceOf(Outcome.Unknown.class);
+        assertThat(run(tcc, this::failAfterACall)).isEqualTo(first);
         two.script(call -> ScriptedParticipant.refusal(Code.PAYLOAD_MISMATCH, "another payload"));
-        assertThat(run(tcc, CallContract::bothCalls)).isInstanceOf(Outcome.Unknown.class);
+        assertThat(run(tcc, CallContract::bothCalls)).isEqualTo(first);
 
         settle();
         assertThat(one.deliveries(gid, CANCEL) + two.deliveries(gid, CANCEL)).isZero();
@@ -163,7 +164,7 @@ public abstract class CallContract extends CoordinatorFixture {
         assertThat(run(tcc, tx -> tx.call(ONE, "order"))).isInstanceOf(Outcome.Committed.class);
         awaitState(log, TxnState.COMMITTED);
 
-        assertThat(run(tcc, CallContract::bothCalls)).isInstanceOf(Outcome.Unknown.class);
+        assertThatThrownBy(() -> run(tcc, CallContract::bothCalls)).isInstanceOf(ReusedGidException.class);
 
         await("the further branch is cancelled", () -> two.effects(gid, CANCEL) == 1);
         assertEffects(one, 1, 1, 0);
@@ -208,15 +209,15 @@ public abstract class CallContract extends CoordinatorFixture {
         TxnLog log = log();
         Tcc tcc = coordinator(log);
 
-        Outcome<String> overtaken = run(tcc, tx -> {
+        Throwable overtaken = catchThrowable(() -> run(tcc, tx -> {
             String byCard = bothCalls(tx);
             assertDoesNotThrow(() -> Crowd.alone(() ->
                     run(tcc, again -> again.call(ONE, again.call(ONE, "order"))).orElseThrow()));
             return byCard;
-        });
+        }));
 
-        assertThat(overtaken).isInstanceOf(Outcome.Unknown.class);
-        assertThat(run(tcc, tx -> tx.call(ONE, "another order"))).isInstanceOf(Outcome.Unknown.class);
+        assertThat(overtaken).isInstanceOf(ReusedGidException.class);
+        assertThatThrownBy(() -> run(tcc, tx -> tx.call(ONE, "another order"))).isInstanceOf(ReusedGidException.class);
         awaitState(log, TxnState.COMMITTED);
         await("the other path is cancelled", () -> two.effects(gid, CANCEL) == 1);
         assertEffects(one, 2, 2, 0);

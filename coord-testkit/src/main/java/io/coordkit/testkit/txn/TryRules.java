@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.txn.Outcome;
+import io.coordkit.txn.ReusedGidException;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
@@ -41,6 +42,55 @@ abstract class TryRules extends CoordinatorFixture {
         awaitState(log, TxnState.COMMITTED);
         assertEffects(one, 1, 1, 0);
         assertEffects(two, 1, 1, 0);
+    }
+
+    @Test
+    final void T41_aRetryGetsTheFirstValue_andIsMarkedAsDuplicate() throws Exception {
+        TxnLog log = log();
+        Tcc tcc = coordinator(log);
+        Tcc other = coordinator("second", log, Map.of("one", one, "two", two));
+
+        List<Outcome<String>> outcomes = List.of(order(tcc, "first"), order(tcc, "second"), order(other, "third"));
+
+        assertThat(outcomes).containsOnly(new Outcome.Committed<>(gid, "first"));
+        assertThat(outcomes)
+                .map(outcome -> ((Outcome.Committed<String>) outcome).isDuplicate())
+                .containsExactly(false, true, true);
+    }
+
+    private Outcome<String> order(Tcc tcc, String value) throws InterruptedException {
+        return tcc.begin(gid).timeout(patience()).run(tx -> {
+            tx.enlist(ONE, PAYLOAD);
+            return value;
+        });
+    }
+
+    @Test
+    final void T54_aRetryWhoseBodyFails_getsTheEarlierCommit() throws Exception {
+        Tcc tcc = coordinator(log());
+        order(tcc, "first");
+
+        Outcome<String> retry = tcc.begin(gid).timeout(patience()).run(tx -> {
+            throw new IllegalStateException("the cart is empty");
+        });
+
+        assertThat(retry).isEqualTo(new Outcome.Committed<>(gid, "first"));
+    }
+
+    @Test
+    final void T50_otherRequestsUnderACommittedGid_areRejected() throws Exception {
+        TxnLog log = log();
+        Tcc tcc = coordinator(log);
+        run(tcc);
+        awaitState(log, TxnState.COMMITTED);
+
+        assertThatThrownBy(() -> tcc.begin(gid).timeout(patience()).run(tx -> {
+                    tx.enlist(ONE, OTHER_PAYLOAD);
+                    return tx.enlist(TWO, PAYLOAD);
+                }))
+                .as("another request")
+                .isInstanceOf(ReusedGidException.class);
+        assertThatThrownBy(() -> order(tcc, "value")).as("fewer requests").isInstanceOf(ReusedGidException.class);
     }
 
     @Test
@@ -149,13 +199,14 @@ abstract class TryRules extends CoordinatorFixture {
         assertThat(run(tcc)).isEqualTo(first);
         Tcc other = coordinator("second", log, Map.of("one", one, "two", two));
         assertThat(run(other)).isEqualTo(first);
-        Outcome<String> more = other.begin(gid).timeout(patience()).run(tx -> {
-            tx.enlist(ONE, OTHER_PAYLOAD);
-            tx.enlist(TWO, PAYLOAD);
-            tx.enlist(TWO, PAYLOAD);
-            return "value";
-        });
-        assertThat(more).as("outcome with an additional branch").isEqualTo(first);
+        assertThatThrownBy(() -> other.begin(gid).timeout(patience()).run(tx -> {
+                    tx.enlist(ONE, OTHER_PAYLOAD);
+                    tx.enlist(TWO, PAYLOAD);
+                    tx.enlist(TWO, PAYLOAD);
+                    return "value";
+                }))
+                .as("a run with an additional branch")
+                .isInstanceOf(ReusedGidException.class);
         await("the additional branch is cancelled", () -> two.effects(gid, CANCEL) == 1);
         LockSupport.parkNanos(SETTLING.toNanos()); // time for a cancel that must not come
         assertThat(two.effects(gid, CONFIRM)).isEqualTo(1);
@@ -173,9 +224,9 @@ abstract class TryRules extends CoordinatorFixture {
         tcc.begin(gid).timeout(patience()).run(tx -> tx.enlist(ONE, PAYLOAD));
         awaitState(log, TxnState.COMMITTED);
 
-        Outcome<String> other = tcc.begin(gid).timeout(patience()).run(tx -> tx.enlist(TWO, PAYLOAD));
+        assertThatThrownBy(() -> tcc.begin(gid).timeout(patience()).run(tx -> tx.enlist(TWO, PAYLOAD)))
+                .isInstanceOf(ReusedGidException.class);
 
-        assertThat(other).isInstanceOf(Outcome.Unknown.class);
         await("the other work is cancelled", () -> two.effects(gid, CANCEL) == 1);
         assertEffects(one, 1, 1, 0);
         assertEffects(two, 1, 0, 1);

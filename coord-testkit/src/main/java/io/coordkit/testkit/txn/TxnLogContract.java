@@ -179,6 +179,19 @@ public abstract class TxnLogContract extends LogClaimRules {
     }
 
     @Test
+    final void T67_theValueIsKeptWithTheFirstCommit() {
+        TxnLog log = log();
+        TxnFacts facts = TxnFacts.NONE.withValue("v".repeat(TxnFacts.MAX_VALUE));
+        TxnProposal commit = proposal(log, gid, Decision.COMMIT, branch());
+        log.decide(commit, facts);
+        log.decide(commit, facts.withValue("another"));
+        log.claim(join(log), 10);
+        log.finish(List.of(gid));
+
+        assertThat(log.facts(gid)).hasValue(facts);
+    }
+
+    @Test
     final void T67_anAbortByTheLogItselfHasItsCode() {
         TxnLog log = log();
         decided.add(gid);

@@ -252,7 +252,8 @@ final class MemoryTxnLog implements TxnLog {
         synchronized (store) {
             return Optional.ofNullable(entries.get(key(gid)))
                     .map(Entry::facts)
-                    .map(kept -> fault == LogFault.T67_FORGETS_THE_TRACE ? kept.tracedBy("") : kept);
+                    .map(kept -> fault == LogFault.T67_FORGETS_THE_TRACE ? kept.tracedBy("") : kept)
+                    .map(kept -> fault == LogFault.T67_FORGETS_THE_VALUE ? kept.withValue("") : kept);
         }
     }
 

@@ -4,6 +4,7 @@ import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
+import io.coordkit.txn.ReusedGidException;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TccTransaction;
 import io.coordkit.txn.TryFailedException;
@@ -19,6 +20,7 @@ import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
 import io.coordkit.txn.spi.TxnBranch;
+import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.spi.TxnOrigin;
 import io.coordkit.txn.spi.TxnProposal;
@@ -46,6 +48,7 @@ record ToyCalls(TxnLog log, Map<String, BranchEndpoint> participants, Fault faul
         T77_HIDES_THE_EXCEPTION_OF_THE_BODY,
         T78_CANCELS_WHAT_IS_COMMITTED,
         T78_SAYS_ABORTED_FOR_A_COMMITTED_GID,
+        T78_HAS_NO_VALUE_FOR_A_FAILED_RETRY,
         T78_RETURNS_THE_RESULT_OF_A_CANCELLED_BRANCH,
         T79_TRIES_BEFORE_IT_REFUSES,
         T83_GIVES_OTHER_THREADS_THE_FIRST_RESULT,
@@ -120,22 +123,27 @@ record ToyCalls(TxnLog log, Map<String, BranchEndpoint> participants, Fault faul
 
         @Override
         public <T> Outcome<T> run(TccBody<T> body) {
+            T value;
             try {
-                T value = body.run(this);
+                value = body.run(this);
                 if (failure != null) {
                     throw failure;
                 }
-                if (fault != Fault.T75_NEVER_TRIES_ENLISTED_BRANCHES) {
-                    enlisted.forEach(branch -> tell(branch, Operation.TRY));
-                }
-                tried.addAll(enlisted);
-                TxnRecord standing = decide(Decision.COMMIT);
-                return tried.stream().allMatch(branch -> counts(standing, branch))
-                        ? new Outcome.Committed<>(gid, value)
-                        : new Outcome.Unknown<>(gid, new TxnException("another run has committed", null));
             } catch (RuntimeException e) {
                 return abort(e);
             }
+            if (fault != Fault.T75_NEVER_TRIES_ENLISTED_BRANCHES) {
+                enlisted.forEach(branch -> tell(branch, Operation.TRY));
+            }
+            tried.addAll(enlisted);
+            return committed(decide(Decision.COMMIT, ToyValues.facts(value)));
+        }
+
+        private <T> Outcome<T> committed(TxnRecord standing) {
+            if (!tried.stream().allMatch(branch -> counts(standing, branch))) {
+                throw new ReusedGidException(gid, "another run has committed", null);
+            }
+            return new Outcome.Committed<>(gid, ToyValues.stored(log, gid));
         }
 
         private boolean counts(TxnRecord standing, TxnBranch branch) {
@@ -148,21 +156,24 @@ record ToyCalls(TxnLog log, Map<String, BranchEndpoint> participants, Fault faul
             Decision abort = Decision.abort(String.valueOf(cause.getMessage()));
             TxnRecord standing;
             try {
-                standing = decide(abort);
+                standing = decide(abort, TxnFacts.NONE);
             } catch (TxnException unanswered) {
                 if (fault == Fault.T77_CANCELS_WITHOUT_THE_LOG) {
                     tried.forEach(branch -> tell(branch, Operation.CANCEL));
                 }
-                decide(abort);
+                decide(abort, TxnFacts.NONE);
                 return new Outcome.Unknown<>(gid, unanswered);
             }
             if (standing.state().isCommit()) {
                 if (fault == Fault.T78_CANCELS_WHAT_IS_COMMITTED) {
                     tried.forEach(branch -> tell(branch, Operation.CANCEL));
                 }
+                if (fault == Fault.T78_HAS_NO_VALUE_FOR_A_FAILED_RETRY) {
+                    return new Outcome.Unknown<>(gid, cause);
+                }
                 return fault == Fault.T78_SAYS_ABORTED_FOR_A_COMMITTED_GID
                         ? new Outcome.Aborted<>(gid, abort.reason())
-                        : new Outcome.Unknown<>(gid, cause);
+                        : committed(standing);
             }
             if (cause instanceof TryFailedException || fault == Fault.T77_HIDES_THE_EXCEPTION_OF_THE_BODY) {
                 return new Outcome.Aborted<>(gid, standing.reason());
@@ -170,9 +181,9 @@ record ToyCalls(TxnLog log, Map<String, BranchEndpoint> participants, Fault faul
             throw cause;
         }
 
-        private TxnRecord decide(Decision decision) {
+        private TxnRecord decide(Decision decision, TxnFacts facts) {
             TxnRecord standing =
-                    log.decide(new TxnProposal(gid, decision, origin.deadline(), origin.coordinator(), tried));
+                    log.decide(new TxnProposal(gid, decision, origin.deadline(), origin.coordinator(), tried), facts);
             tried.forEach(branch -> tell(
                     branch,
                     standing.state().isCommit()

@@ -7,6 +7,7 @@ import io.coordkit.txn.LogUnavailableException;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
+import io.coordkit.txn.ReusedGidException;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TccTransaction;
 import io.coordkit.txn.TxnAdmin;
@@ -26,6 +27,7 @@ import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.InquiryReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnBranch;
+import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.spi.TxnOrigin;
 import io.coordkit.txn.spi.TxnProposal;
@@ -261,6 +263,12 @@ final class ToyCoordinator implements Tcc {
             current.set(enlisted);
             value = body.run(enlisted);
         } catch (RuntimeException e) {
+            if (fault != CoordinatorFault.T54_THROWS_WITHOUT_ASKING_THE_LOG
+                    && log.status(gid)
+                            .filter(earlier -> earlier.state().isCommit())
+                            .isPresent()) {
+                return new Outcome.Committed<>(gid, ToyValues.stored(log, gid), true);
+            }
             if (fault == T54_RECORDS_A_FAILED_BODY) {
                 log.decide(abort(gid, "the body failed"));
             }
@@ -308,9 +316,10 @@ final class ToyCoordinator implements Tcc {
         }
         TxnProposal proposal = new TxnProposal(
                 gid, proposed, transaction.deadline(), transaction.coordinator(), transaction.branches());
+        TxnFacts facts = ToyValues.facts(value);
         TxnRecord standing;
         try {
-            standing = log.decide(proposal);
+            standing = log.decide(proposal, facts);
         } catch (TxnException e) {
             settle(proposal.aborting("settled"));
             if (interrupted && fault == T51_TAKES_THE_UNKNOWN_FOR_ABORTED) {
@@ -335,20 +344,29 @@ final class ToyCoordinator implements Tcc {
         }
         if (standing.state().isCommit()) {
             if (isOtherWork(standing, transaction) && fault != CoordinatorFault.T50_REPORTS_THE_COMMIT_OF_OTHER_WORK) {
-                return new Outcome.Unknown<>(gid, new TxnException("other work has committed " + gid, null));
+                throw new ReusedGidException(gid, "other work has committed " + gid, null);
             }
             committed.incrementAndGet();
-            return new Outcome.Committed<>(gid, fault == T41_FORGETS_THE_VALUE ? forgotten() : value);
+            boolean isDuplicate = !log.facts(gid).equals(Optional.of(facts));
+            T first = isDuplicate && fault != CoordinatorFault.T41_RETURNS_THE_VALUE_OF_THE_RETRY
+                    ? ToyValues.stored(log, gid)
+                    : value;
+            return new Outcome.Committed<>(
+                    gid,
+                    fault == T41_FORGETS_THE_VALUE ? forgotten() : first,
+                    isDuplicate && fault != CoordinatorFault.T41_MARKS_NO_DUPLICATE);
         }
         return new Outcome.Aborted<>(gid, standing.reason());
     }
 
-    private static boolean isOtherWork(TxnRecord standing, TxnRecord run) {
-        List<String> names =
-                standing.branches().stream().map(TxnBranch::participant).toList();
-        return !names.isEmpty()
-                && !run.branches().isEmpty()
-                && run.branches().stream().map(TxnBranch::participant).noneMatch(names::contains);
+    private boolean isOtherWork(TxnRecord standing, TxnRecord run) {
+        return fault == CoordinatorFault.T50_COMPARES_ONLY_PARTICIPANTS
+                ? !names(standing).equals(names(run))
+                : !standing.branches().equals(run.branches());
+    }
+
+    private static List<String> names(TxnRecord record) {
+        return record.branches().stream().map(TxnBranch::participant).toList();
     }
 
     private List<CompletableFuture<Boolean>> end(TxnRecord standing, Instant deadline, List<TxnBranch> tried) {

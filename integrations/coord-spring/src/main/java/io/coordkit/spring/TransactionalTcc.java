@@ -6,6 +6,7 @@ import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.LogUnavailableException;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.OutcomeUnknownException;
+import io.coordkit.txn.ReusedGidException;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TxnAdmin;
 import io.coordkit.txn.TxnStatus;
@@ -34,7 +35,7 @@ record TransactionalTcc(Tcc tcc, OpenInView view) implements Tcc {
         try (awaited) {
             return passOn(tcc.runOnce(gid, wait, work));
         } catch (Throwable e) { // the work may throw anything after its run
-            if (e instanceof OutcomeUnknownException || awaited.wasUnknown()) {
+            if (e instanceof OutcomeUnknownException || e instanceof ReusedGidException || awaited.wasUnknown()) {
                 rollBackUnknown(gid, e);
             }
             throw e;
@@ -85,7 +86,9 @@ record TransactionalTcc(Tcc tcc, OpenInView view) implements Tcc {
                 CallerRollback.demand("Transaction '" + gid + "' was interrupted", e);
                 throw e;
             } catch (RuntimeException e) {
-                if (!(e instanceof LogUnavailableException) && mayBeAborted(e)) {
+                if (e instanceof ReusedGidException
+                        ? !AwaitedOutcome.noteUnknown(gid)
+                        : !(e instanceof LogUnavailableException) && mayBeAborted(e)) {
                     CallerRollback.demand("Transaction '" + gid + "' has failed", e);
                 }
                 throw e;

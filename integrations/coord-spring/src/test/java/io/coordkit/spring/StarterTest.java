@@ -14,6 +14,7 @@ import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.OutcomeUnknownException;
+import io.coordkit.txn.ReusedGidException;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TxnService;
 import io.coordkit.txn.core.SqlTxnLog;
@@ -284,6 +285,19 @@ class StarterTest {
     @Test
     void unknownOutcome_rollsBackTheTransactionAroundIt() {
         assertRolledBack(-8, new Outcome.Unknown<>("order-8", new IllegalStateException("no answer")));
+    }
+
+    @Test
+    void reusedGid_rollsBackTheTransactionAroundIt_evenIfTheCallerCatchesIt() throws Exception {
+        Tcc tcc = application.getBean(Tcc.class);
+        tcc.begin("reused").timeout(MAX_WAIT).run(tx -> tx.enlist(raw("stock"), new byte[1]));
+        sales().inTransaction(() -> {
+            insert(-23);
+            assertThatThrownBy(
+                            () -> tcc.begin("reused").timeout(MAX_WAIT).run(tx -> tx.enlist(raw("stock"), new byte[2])))
+                    .isInstanceOf(ReusedGidException.class);
+        });
+        assertThat(orders(-23)).isZero();
     }
 
     @Test

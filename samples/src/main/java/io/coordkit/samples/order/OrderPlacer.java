@@ -6,6 +6,7 @@ import io.coordkit.samples.proto.ReserveRequest;
 import io.coordkit.samples.service.AnswerException;
 import io.coordkit.samples.service.JournaledIds;
 import io.coordkit.txn.OutcomeUnknownException;
+import io.coordkit.txn.ReusedGidException;
 import io.coordkit.txn.TxnAbortedException;
 import io.grpc.Status;
 import java.time.Duration;
@@ -90,6 +91,8 @@ final class OrderPlacer {
             return order.cancelled(e.reason(), kind);
         } catch (OutcomeUnknownException e) {
             throw new UndecidedException(order.orderNo(), "its transaction is still undecided", e);
+        } catch (ReusedGidException e) {
+            throw new UndecidedException(order.orderNo(), "another kind of transaction is still completing it", e);
         }
     }
 

@@ -127,7 +127,7 @@ class InDoubtCommandTest {
         execute(
                 log,
                 "MERGE INTO coordkit_txn_log KEY (gid) VALUES ('" + gid + "', 2, 1, 1, 'c/1', '', 0, 0, 1, '', X'"
-                        + HexFormat.of().formatHex(branches) + "', NULL, NULL, NULL, NULL)");
+                        + HexFormat.of().formatHex(branches) + "', NULL, NULL, NULL, NULL, NULL)");
     }
 
     @Test

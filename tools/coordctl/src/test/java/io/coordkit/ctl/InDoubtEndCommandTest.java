@@ -131,7 +131,7 @@ class InDoubtEndCommandTest {
                 List.of(new TxnBranch(inDoubt(id, "branch").get(0), "orders", Payload.of(new byte[0]))));
         Jdbi.create(log)
                 .useHandle(sql -> sql.execute(
-                        "INSERT INTO coordkit_txn_log VALUES (?, 2, 1, 1, 'c/1', '', 0, 0, 1, '', ?, NULL, NULL, NULL, NULL)",
+                        "INSERT INTO coordkit_txn_log VALUES (?, 2, 1, 1, 'c/1', '', 0, 0, 1, '', ?, NULL, NULL, NULL, NULL, NULL)",
                         id,
                         branches));
     }

@@ -229,7 +229,7 @@ class TxnReadingTest {
                         connection.prepareStatement("INSERT INTO coordkit_txn_log VALUES (?, 2, ?, 1,"
                                 + " 'c/1', '', ?, 0, ?, '', ?, 'tcc', NULL, NULL, '00-" + "a".repeat(32) + "-"
                                 + "b".repeat(16)
-                                + "-01')")) {
+                                + "-01', NULL)")) {
             connection.setAutoCommit(false);
             for (int i = 0; i < count; i++) {
                 boolean isLast = i == count - 1;

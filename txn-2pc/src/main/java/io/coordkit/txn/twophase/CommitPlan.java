@@ -24,12 +24,17 @@ sealed interface CommitPlan<T> {
     BegunRun<T> begin(XaTransaction tx, CoordinatorEngine coordinator);
 
     /** The only branch commits without a vote, and its database stores the decision. */
-    record OnePhase<T>(OnePhaseCommit commit, UnknownOnePhaseOutcomes unknown, OpenDatabase database, XaBranch branch)
+    record OnePhase<T>(
+            OnePhaseCommit commit,
+            UnknownOnePhaseOutcomes unknown,
+            OpenDatabase database,
+            XaBranch branch,
+            String valueText)
             implements CommitPlan<T> {
         @Override
         public BegunRun<T> begin(XaTransaction tx, CoordinatorEngine coordinator) {
             CompletableFuture<OnePhaseCommit.Result> decision = database.work(
-                            () -> commit.commit(database, branch, coordinator))
+                            () -> commit.commit(database, branch, valueText, coordinator))
                     .toCompletableFuture();
             return value -> {
                 Outcome<T> outcome = coordinator.awaitOnePhase(
@@ -41,7 +46,7 @@ sealed interface CommitPlan<T> {
                     unknown.add(tx.gid(), database);
                 }
                 return outcome instanceof Outcome.Committed && !decision.join().isOwn()
-                        ? coordinator.answer(decision.join().status(), tx.start(), value)
+                        ? EarlierRuns.answer(tx, decision.join().status(), value, coordinator, commit)
                         : outcome;
             };
         }

@@ -37,9 +37,10 @@ record CommitPlanner(
      * Ends the writes of the body, and returns the plan. Call this on the thread that will run the transaction.
      *
      * @param withWork writes the decision together with local work; null for a transaction without local work
+     * @param valueText what a one-phase commit stores for the value of the body
      * @return empty if a database has stored the one-phase outcome of an earlier run
      */
-    <T> Optional<CommitPlan<T>> choose(XaTransaction tx, @Nullable DecisionWriter<T> withWork) {
+    <T> Optional<CommitPlan<T>> choose(XaTransaction tx, @Nullable DecisionWriter<T> withWork, String valueText) {
         if (onePhase != null) {
             Optional<XaTransaction.OnlyBranch> only = withWork == null ? tx.onlyBranch() : Optional.empty();
             if (only.isPresent() && coordinator.outcome(tx.gid()).isEmpty()) {
@@ -47,7 +48,8 @@ record CommitPlanner(
                         onePhase,
                         requireNonNull(unknown),
                         only.get().database(),
-                        only.get().branch()));
+                        only.get().branch(),
+                        valueText));
             }
             if (tx.hasOnePhaseOutcome(onePhase)) {
                 return Optional.empty();

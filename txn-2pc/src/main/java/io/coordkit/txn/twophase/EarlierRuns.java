@@ -3,7 +3,13 @@ package io.coordkit.txn.twophase;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.AbortCode;
+import io.coordkit.txn.Outcome;
+import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnStatus;
+import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
+import io.coordkit.txn.coordinator.internal.EarlierCommit;
+import io.coordkit.txn.coordinator.internal.RunValue;
+import io.coordkit.txn.internal.OtherWorkException;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.twophase.internal.database.LatestSet;
 import java.time.Duration;
@@ -16,6 +22,7 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -64,6 +71,40 @@ final class EarlierRuns implements AutoCloseable {
                     TxnCommands.show(gid));
         }
         return Optional.empty();
+    }
+
+    /**
+     * Returns an earlier decision as the outcome of a run whose branches are rolled back.
+     *
+     * @param onePhase null if no database commits alone
+     * @throws io.coordkit.txn.ReusedGidException if the decision is the commit of other work
+     * @throws io.coordkit.txn.AlreadyCommittedException if the committed value cannot be returned
+     */
+    static <T> Outcome<T> answer(
+            XaTransaction tx,
+            TxnStatus earlier,
+            RunValue<T> value,
+            CoordinatorEngine coordinator,
+            @Nullable OnePhaseCommit onePhase) {
+        String gid = tx.gid();
+        if (!earlier.state().isCommit()) {
+            return new Outcome.Aborted<>(gid, earlier.reason());
+        }
+        Set<String> writers = tx.writers();
+        Optional<OnePhaseCommit> alone = Optional.ofNullable(onePhase);
+        Optional<EarlierCommit> commit;
+        try {
+            commit = alone.flatMap(rows -> rows.commitIn(writers::contains, gid))
+                    .or(() -> coordinator.commitInLog(gid))
+                    .or(() -> alone.flatMap(rows -> rows.commitIn(any -> writers.isEmpty(), gid)));
+        } catch (TxnException | IllegalStateException e) { // the latter if the coordinator is being closed
+            return new Outcome.Unknown<>(gid, e);
+        }
+        return coordinator.answer(
+                commit.orElseThrow(() -> new OtherWorkException(gid, "in another database than " + writers)),
+                tx.start(),
+                writers,
+                value);
     }
 
     /** Forgets how the last run of this gid has ended, because a new run begins. */

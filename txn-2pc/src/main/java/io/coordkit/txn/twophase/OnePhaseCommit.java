@@ -1,6 +1,7 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.background.Purge;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.AbortCode;
@@ -8,6 +9,7 @@ import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
+import io.coordkit.txn.coordinator.internal.EarlierCommit;
 import io.coordkit.txn.core.internal.participant.ConflictRefusals;
 import io.coordkit.txn.twophase.internal.database.BranchXid;
 import io.coordkit.txn.twophase.internal.database.DatabaseFailure;
@@ -20,8 +22,8 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Predicate;
 import javax.transaction.xa.XAException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -73,17 +75,18 @@ final class OnePhaseCommit {
     /**
      * Commits the only branch of a transaction together with the decision.
      *
+     * @param value see {@link io.coordkit.txn.spi.TxnFacts#value}
      * @param coordinator finds the outcome if an earlier run of the same transaction used several databases
      * @return the transaction's outcome, from this commit or from an earlier run
      * @throws TxnException if the outcome is unknown
      */
-    Result commit(OpenDatabase database, XaBranch branch, CoordinatorEngine coordinator) {
+    Result commit(OpenDatabase database, XaBranch branch, String value, CoordinatorEngine coordinator) {
         String gid = branch.xid().gid();
         String reason = "it was decided before";
         countRow(database);
         try {
             branch.finishBody(); // the transaction's body must not write after the outcome
-            if (of(database).commit(branch.session(), gid)) {
+            if (of(database).commit(branch.session(), gid, value)) {
                 database.commitOnePhase(branch);
                 return new Result(
                         new TxnStatus(gid, TxnState.COMMITTED, "", branch.xid().deadline(), false, ""), true);
@@ -107,24 +110,20 @@ final class OnePhaseCommit {
     private TxnStatus standingOutcome(OpenDatabase database, String gid, String reason, CoordinatorEngine coordinator) {
         TxnStatus here = abort(database, gid, reason);
         // An abort here only means that this database has not committed alone. The log may contain a decision.
-        if (here.state().isCommit()) {
-            return here;
-        }
-        TxnStatus logged = coordinator.outcome(gid).orElse(here);
-        boolean stands = !logged.state().isCommit() || coordinator.hasCommitOf(gid, Set.of(database.name()));
-        return stands ? logged : here;
+        return here.state().isCommit() ? here : coordinator.outcome(gid).orElse(here);
     }
 
     /**
-     * Whether one of these databases has committed the transaction alone.
+     * Returns the commit that one of the databases with these names has made alone.
      *
      * @throws TxnException if one of them does not answer
      */
-    boolean isCommittedIn(Set<String> names, String gid) {
+    Optional<EarlierCommit> commitIn(Predicate<String> names, String gid) {
         return databases.stream()
-                .filter(database -> names.contains(database.name()))
-                .flatMap(database -> stored(database, gid).stream())
-                .anyMatch(status -> status.state().isCommit());
+                .filter(database -> names.test(database.name()))
+                .flatMap(database -> read(database, gid, OnePhaseOutcomes::committedValue).stream())
+                .map(value -> EarlierCommit.inOnePhase(gid, value))
+                .findFirst();
     }
 
     /**
@@ -208,9 +207,19 @@ final class OnePhaseCommit {
 
     /** @throws TxnException if the database does not answer */
     Optional<TxnStatus> stored(OpenDatabase database, String gid) {
+        return read(database, gid, OnePhaseOutcomes::find);
+    }
+
+    /** Reads something from the row of a gid. */
+    @FunctionalInterface
+    private interface RowQuery<T> {
+        Optional<T> read(OnePhaseOutcomes rows, Statements sql, String gid) throws SQLException;
+    }
+
+    private <T> Optional<T> read(OpenDatabase database, String gid, RowQuery<T> query) {
         return ask(database, gid, () -> {
             OnePhaseOutcomes rows = of(database);
-            Optional<TxnStatus> outcome = database.ask(sql -> rows.find(sql, gid));
+            Optional<T> outcome = database.ask(sql -> query.read(rows, sql, gid));
             if (outcome.isPresent()) {
                 database.awaitReplicated();
             }

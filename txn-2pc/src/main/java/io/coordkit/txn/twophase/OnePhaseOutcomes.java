@@ -4,6 +4,7 @@ import io.coordkit.internal.sql.OldRows;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.background.Purge;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
@@ -13,7 +14,9 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import org.slf4j.LoggerFactory;
 
 /**
  * The outcomes of transactions that used only this database. Such a transaction needs no vote and no transaction log.
@@ -23,19 +26,45 @@ import java.util.Optional;
 final class OnePhaseOutcomes {
     static final String TABLE = "coordkit_xa_outcome";
 
-    private final QualifiedTable table;
+    /** The column for {@link io.coordkit.txn.spi.TxnFacts#value}. A table of releases 1 to 8 may lack it. */
+    private static final String VALUE = "run_value";
 
+    private final QualifiedTable table;
+    private final boolean hasValue;
+
+    /** For an operator's tool, which needs no values. */
     OnePhaseOutcomes(QualifiedTable table) {
+        this(table, false);
+    }
+
+    private OnePhaseOutcomes(QualifiedTable table, boolean hasValue) {
         this.table = table;
+        this.hasValue = hasValue;
     }
 
     static OnePhaseOutcomes open(OpenDatabase database) throws SQLException {
-        return new OnePhaseOutcomes(database.table(TABLE).table());
+        TableState found = database.table(TABLE);
+        found.lack(VALUE)
+                .ifPresent(text -> LoggerFactory.getLogger(OnePhaseOutcomes.class)
+                        .warn(
+                                "One-phase commits in database '{}' are stored without their value, so a retry returns the"
+                                        + " value of its own body. {}",
+                                database.name(),
+                                text));
+        return new OnePhaseOutcomes(found.table(), found.has(VALUE));
     }
 
     /** Stores a commit. Returns false if this database already has an outcome for the transaction. */
-    boolean commit(Statements sql, String gid) throws SQLException {
-        return insert(sql, gid, true, "");
+    boolean commit(Statements sql, String gid, String value) throws SQLException {
+        return insert(sql, gid, true, "", hasValue ? List.of(value) : List.of());
+    }
+
+    /** Returns the value of the transaction's commit, which is an empty text if none was stored. */
+    Optional<String> committedValue(Statements sql, String gid) throws SQLException {
+        return sql.first(
+                row -> Objects.requireNonNullElse(row.getString(1), ""),
+                "SELECT " + (hasValue ? VALUE : "''") + " FROM " + table + " WHERE gid = ? AND committed = 1",
+                gid);
     }
 
     /**
@@ -45,26 +74,30 @@ final class OnePhaseOutcomes {
     TxnStatus abort(Statements sql, String gid, String reason) throws SQLException {
         String shortened = Decision.abort(reason).reason();
         try {
-            insert(sql, gid, false, shortened);
+            insert(sql, gid, false, shortened, List.of());
         } catch (SQLException e) {
             if (SqlFailureKind.of(e) != SqlFailureKind.UNSTORABLE_TEXT) {
                 throw e;
             }
-            insert(sql, gid, false, shortened.replaceAll("[^\\p{ASCII}]", "?"));
+            insert(sql, gid, false, shortened.replaceAll("[^\\p{ASCII}]", "?"), List.of());
         }
         return find(sql, gid)
                 .orElseThrow(() ->
                         new SQLException("The outcome of transaction '" + gid + "' was deleted while it was read"));
     }
 
-    private boolean insert(Statements sql, String gid, boolean committed, String reason) throws SQLException {
+    /** @param value empty to leave its column out */
+    private boolean insert(Statements sql, String gid, boolean committed, String reason, List<String> value)
+            throws SQLException {
         try {
             sql.update(
-                    "INSERT INTO " + table + " (gid, committed, reason, decided_ms) VALUES (?, ?, ?, "
-                            + sql.dialect().nowMillis() + ")",
+                    "INSERT INTO " + table + " (gid, committed, reason, decided_ms"
+                            + (value.isEmpty() ? "" : ", " + VALUE) + ") VALUES (?, ?, ?, "
+                            + sql.dialect().nowMillis() + (value.isEmpty() ? ")" : ", ?)"),
                     gid,
                     committed ? 1 : 0,
-                    reason);
+                    reason,
+                    value);
             return true;
         } catch (SQLException e) {
             if (SqlFailureKind.of(e) == SqlFailureKind.DUPLICATE_KEY) {

@@ -8,7 +8,6 @@ import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TwoPhase.TwoPhaseBody;
 import io.coordkit.txn.TwoPhase.TwoPhaseCall;
-import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.coordinator.internal.BegunRun;
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
@@ -17,14 +16,12 @@ import io.coordkit.txn.coordinator.internal.PrepareOrder;
 import io.coordkit.txn.coordinator.internal.RunValue;
 import io.coordkit.txn.coordinator.internal.TxnStart;
 import io.coordkit.txn.coordinator.internal.TxnTerms;
-import io.coordkit.txn.internal.OtherWorkException;
 import io.coordkit.txn.internal.TxnNames;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -157,7 +154,8 @@ final class TwoPhaseRun implements TwoPhaseCall {
                 end.cancel();
                 return earlierOutcome(tx, failure, stored);
             }
-            return handOver(tx, withWork).decide(new RunValue<>(value, stored));
+            RunValue<T> returned = RunValue.returned(value, stored, tx.requests());
+            return handOver(tx, withWork, returned.text()).decide(returned);
         } finally {
             if (!tx.awaitsXaEnd()) {
                 end.cancel();
@@ -166,9 +164,9 @@ final class TwoPhaseRun implements TwoPhaseCall {
     }
 
     /** Begins the commit plan. If no plan begins, rolls the branches back. */
-    private <T> BegunRun<T> handOver(XaTransaction tx, @Nullable DecisionWriter<T> withWork) {
+    private <T> BegunRun<T> handOver(XaTransaction tx, @Nullable DecisionWriter<T> withWork, String valueText) {
         try {
-            Optional<CommitPlan<T>> plan = planner.choose(tx, withWork);
+            Optional<CommitPlan<T>> plan = planner.choose(tx, withWork, valueText);
             if (plan.isPresent()) {
                 return plan.get().begin(tx, coordinator);
             }
@@ -179,31 +177,15 @@ final class TwoPhaseRun implements TwoPhaseCall {
         tx.rollback(); // otherwise the next line could wait for this transaction's own locks
         TxnStatus earlier =
                 requireNonNull(planner.onePhase()).resolve(gid, "resolved by another run of it", coordinator);
-        return value -> repeated(tx, earlier, value);
+        return value -> EarlierRuns.answer(tx, earlier, value, coordinator, planner.onePhase());
     }
 
     /** Returns the outcome of an earlier run with this gid. If none is known, throws the failure of this run's body. */
     private <T> Outcome<T> earlierOutcome(XaTransaction tx, RuntimeException failure, @Nullable Callable<T> stored) {
         TxnStatus earlier = earlierRuns.find(gid, tx.timeLeft()).orElseThrow(() -> failure);
         log.info("Transaction {}: its body has failed, but an earlier run has decided it", gid, failure);
-        return repeated(tx, earlier, RunValue.withoutBody(stored));
-    }
-
-    /** Returns an earlier decision as the outcome of this run, unless it is the commit of other work. */
-    private <T> Outcome<T> repeated(XaTransaction tx, TxnStatus earlier, RunValue<T> value) {
-        Set<String> writers = tx.writers();
-        OnePhaseCommit onePhase = planner.onePhase();
-        try {
-            boolean applies = !earlier.state().isCommit()
-                    || (onePhase != null && onePhase.isCommittedIn(writers, gid))
-                    || coordinator.hasCommitOf(gid, writers)
-                    || writers.isEmpty();
-            return applies
-                    ? coordinator.answer(earlier, tx.start(), value)
-                    : new Outcome.Unknown<>(gid, new OtherWorkException(gid, "in another database than " + writers));
-        } catch (TxnException e) {
-            return new Outcome.Unknown<>(gid, e);
-        }
+        return EarlierRuns.answer(
+                tx, earlier, RunValue.failed(failure, stored, tx.requests()), coordinator, planner.onePhase());
     }
 
     private <T> T join(TwoPhaseBody<T> body, XaTransaction outer) {

@@ -8,6 +8,7 @@ import io.coordkit.txn.TwoPhaseTransaction;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
 import io.coordkit.txn.coordinator.internal.EnlistedBranches;
+import io.coordkit.txn.coordinator.internal.RunRequests;
 import io.coordkit.txn.coordinator.internal.TxnStart;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.twophase.internal.database.BranchXid;
@@ -89,7 +90,7 @@ final class XaTransaction implements TwoPhaseTransaction {
         return inTurn(() -> {
             synchronized (begun) {
                 requireInBody();
-                return branches.enlist(participant, payload);
+                return branches.enlist(type, payload).branch().id();
             }
         });
     }
@@ -284,6 +285,13 @@ final class XaTransaction implements TwoPhaseTransaction {
                     .map(TxnBranch::participant)
                     .filter(name -> find(name).filter(XaBranch::isReadOnly).isEmpty())
                     .collect(Collectors.toSet());
+        }
+    }
+
+    /** The requests to the remote participants. */
+    RunRequests requests() {
+        synchronized (begun) {
+            return branches.requests(databases::containsKey);
         }
     }
 

@@ -173,11 +173,13 @@ class LastResourceChoiceTest extends LastResourceFixture {
     }
 
     @Test
-    void retryOfACommittedGid_commitsNothing() throws Exception {
+    void retryOfACommittedGid_commitsNothing_andGetsTheFirstValue() throws Exception {
         TwoPhase coordinator = open(builder(""));
-        assertCommitted(run(coordinator, "a", both("a")), true);
+        Outcome<String> first = run(coordinator, "a", both("a"));
+        assertCommitted(first, true);
 
-        assertThat(run(coordinator, "a", both("second"))).isInstanceOf(Outcome.Committed.class);
+        assertThat(run(coordinator, "a", tx -> both("second").run(tx) + " again"))
+                .isEqualTo(first);
 
         assertThat(shop.items()).containsExactly("a");
         assertThat(other.items()).containsExactly("a");

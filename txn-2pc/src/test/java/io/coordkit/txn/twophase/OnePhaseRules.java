@@ -66,7 +66,7 @@ abstract class OnePhaseRules extends TwoPhaseRecoveryRules {
                         : new BranchReply.Done());
         TwoPhase coordinator = open(builder("first").participant("shop", shop));
         assertThat(order(coordinator, "1", "a", false)).isEqualTo(new Outcome.Committed<>(gid + "1", "a"));
-        assertThat(order(coordinator, "1", "again", false)).isInstanceOf(Outcome.Committed.class);
+        assertThat(order(coordinator, "1", "again", false)).isEqualTo(new Outcome.Committed<>(gid + "1", "a"));
         assertThat(order(coordinator, "2", "b", true)).isInstanceOf(Outcome.Aborted.class);
         assertThatThrownBy(() -> order(coordinator, "3", "broke", false))
                 .isInstanceOf(TxnException.class)
@@ -124,7 +124,7 @@ abstract class OnePhaseRules extends TwoPhaseRecoveryRules {
         FragileProcess process = new FragileProcess(new Point("nowhere", false, Victim.MESSAGE), 0);
         TwoPhase coordinator = inOnePhase(process);
         assertThat(alone(coordinator, gid, "a")).isEqualTo(new Outcome.Committed<>(gid, "a"));
-        assertThat(alone(coordinator, gid, "again")).isInstanceOf(Outcome.Committed.class);
+        assertThat(alone(coordinator, gid, "again")).isEqualTo(new Outcome.Committed<>(gid, "a"));
         assertThat(items(orders)).containsExactly("a");
         assertThat(process.passed().keySet()).noneMatch(key -> key.startsWith("XAResource.prepare"));
         assertThat(log.find(gid)).isEmpty();
@@ -136,7 +136,7 @@ abstract class OnePhaseRules extends TwoPhaseRecoveryRules {
                 .isInstanceOf(IllegalStateException.class)
                 .hasMessageContaining(gid);
         assertThat(log.find(gid)).isEmpty();
-        assertThat(inTwo(coordinator, gid, "b")).isInstanceOf(Outcome.Committed.class);
+        assertThat(inTwo(coordinator, gid, "b")).isEqualTo(new Outcome.Committed<>(gid, "a"));
         assertThat(items(stock)).as("of another run of the same gid").isEmpty();
         assertThat(inTwo(coordinator, gid + "2", "b")).isInstanceOf(Outcome.Committed.class);
         assertThat(items(stock)).containsExactly("b");
@@ -144,8 +144,8 @@ abstract class OnePhaseRules extends TwoPhaseRecoveryRules {
         assertThat(coordinator.resolve(gid + "2").state().isCommit()).isTrue();
         assertThatThrownBy(() -> coordinator.admin().force(gid + "2", false, "undone"))
                 .isInstanceOf(IllegalStateException.class);
-        assertThat(inTwo(coordinator, gid + "2", "again")).isInstanceOf(Outcome.Committed.class);
-        assertThat(alone(coordinator, gid + "2", "late")).isInstanceOf(Outcome.Committed.class);
+        assertThat(inTwo(coordinator, gid + "2", "again")).isEqualTo(new Outcome.Committed<>(gid + "2", "b"));
+        assertThat(alone(coordinator, gid + "2", "late")).isEqualTo(new Outcome.Committed<>(gid + "2", "b"));
         assertThat(items(orders)).containsExactly("a", "b");
     }
 
@@ -199,6 +199,9 @@ abstract class OnePhaseRules extends TwoPhaseRecoveryRules {
                         new Outcome.Aborted<>(id, aborted.reason().replaceFirst(" \\(\\w+, SQL state \\w{5}\\)$", ""));
             }
             assertThat(outcome).as("without the database's own words").isIn(expected);
+            assertThat(outcome instanceof Outcome.Committed<String> own && own.isDuplicate())
+                    .as("takes its own commit for that of another run")
+                    .isFalse();
             assertThat(process.hasFired()).isTrue();
             assertThat(coordinator
                             .outcome(gid + after)

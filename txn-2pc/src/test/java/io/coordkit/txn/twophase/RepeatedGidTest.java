@@ -10,7 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
 import io.coordkit.txn.Outcome;
-import io.coordkit.txn.OutcomeUnknownException;
+import io.coordkit.txn.ReusedGidException;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnService;
@@ -25,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -39,15 +40,61 @@ class RepeatedGidTest {
 
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
+    void requestsBesideADatabase_areCompared(boolean onePhase) throws Exception {
+        BranchEndpoint willing = call -> CompletableFuture.completedStage(new BranchReply.Done());
+        TwoPhase coordinator = shop.open(
+                shop.builder(XaDatabase.of("shop", shop.source()), onePhase).participant("sale", willing));
+        Outcome<String> first =
+                run(coordinator, "one", tx -> write(tx, insert("a")) + tx.enlist(raw("sale"), new byte[1]));
+        run(coordinator, "two", tx -> write(tx, insert("b")));
+
+        assertThat(run(coordinator, "one", tx -> tx.enlist(raw("sale"), new byte[1]) + write(tx, insert("c"))))
+                .isEqualTo(first);
+        for (String gid : List.of("one", "two")) {
+            assertOtherWork(
+                    () -> run(coordinator, gid, tx -> write(tx, insert(gid)) + tx.enlist(raw("sale"), new byte[2])),
+                    "other requests to participant 'sale'");
+        }
+    }
+
+    @Test
+    void outcomeTableWithoutTheColumnForValues_keepsWorking_untilItsScriptIsApplied() throws Exception {
+        shop.coordinator(shop.source(), true).close();
+        shop.execute("ALTER TABLE coordkit_xa_outcome DROP COLUMN run_value");
+        try (TwoPhase before = shop.coordinator(shop.source(), true)) {
+            assertThat(List.of(order(before, "one", "a"), order(before, "one", "b")))
+                    .containsExactly("a", "b");
+        }
+
+        shop.execute("RUNSCRIPT FROM 'classpath:/io/coordkit/txn/twophase/tables/h2/R__coordkit_txn_twophase_003.sql'");
+        TwoPhase after = shop.coordinator(shop.source(), true);
+
+        assertThat(List.of(order(after, "one", "c"), order(after, "two", "d"), order(after, "two", "e")))
+                .containsExactly("c", "d", "d");
+        assertThat(shop.items()).containsExactly("a", "d");
+    }
+
+    private static String order(TwoPhase coordinator, String gid, String item) throws InterruptedException {
+        return run(coordinator, gid, tx -> {
+                    write(tx, insert(item));
+                    return item;
+                })
+                .orElseThrow();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
     void aBodyThatFails_getsTheEarlierOutcome_andOtherwiseItsFailure(boolean onePhase) throws Exception {
         TwoPhase coordinator = shop.coordinator(shop.source(), onePhase);
-        run(coordinator, "one", tx -> write(tx, insert("a")));
+        Outcome<String> first = run(coordinator, "one", tx -> write(tx, insert("a")));
 
         assertThat(run(coordinator, "one", tx -> write(tx, insert("b"), insert("a"))))
-                .isInstanceOf(Outcome.Committed.class);
-        Outcome<Integer> unchecked =
-                run(coordinator, "one", tx -> XaDatabase.jdbi(tx, "shop").withHandle(db -> db.execute(insert("a"))));
-        assertThat(unchecked).isInstanceOf(Outcome.Committed.class);
+                .isEqualTo(first);
+        Outcome<String> unchecked = run(
+                coordinator,
+                "one",
+                tx -> XaDatabase.jdbi(tx, "shop").withHandle(db -> "rows: " + db.execute(insert("a"))));
+        assertThat(unchecked).isEqualTo(first);
 
         assertThatThrownBy(() -> run(coordinator, "two", tx -> write(tx, insert("a"))))
                 .isInstanceOf(TxnException.class);
@@ -88,12 +135,13 @@ class RepeatedGidTest {
                         TxnFacts.NONE.ofKind("tcc"));
         shop.log().finish(List.of("one"));
 
-        assertOtherWork(run(coordinator, "one", tx -> write(tx, insert("a"))), "'tcc'");
-        assertOtherWork(run(coordinator, "one", tx -> write(tx, insert("a"), insert("a"))), "'tcc'");
-        assertOtherWork(coordinator.begin("one").run(tx -> "only own writes", (connection, value) -> {}), "'tcc'");
+        assertOtherWork(() -> run(coordinator, "one", tx -> write(tx, insert("a"))), "'tcc'");
+        assertOtherWork(() -> run(coordinator, "one", tx -> write(tx, insert("a"), insert("a"))), "'tcc'");
+        assertOtherWork(
+                () -> coordinator.begin("one").run(tx -> "only own writes", (connection, value) -> {}), "'tcc'");
         assertOtherWork(() -> coordinator.runOnce("one", MAX_WAIT, () -> fail("the work has run")), "'tcc'");
         coordinator.resolve("one"); // with one phase, the database now has an outcome too
-        assertOtherWork(run(coordinator, "one", tx -> write(tx, insert("a"))), "'tcc'");
+        assertOtherWork(() -> run(coordinator, "one", tx -> write(tx, insert("a"))), "'tcc'");
 
         assertThat(shop.items()).isEmpty();
     }
@@ -108,12 +156,13 @@ class RepeatedGidTest {
         run(coordinator, "one", tx -> tx.enlist(raw("sale"), new byte[0])).orElseThrow();
         run(coordinator, "two", tx -> write(tx, insert("a"))).orElseThrow();
 
-        assertOtherWork(run(coordinator, "one", tx -> write(tx, insert("b"))), "[sale] instead of [shop]");
-        assertOtherWork(run(coordinator, "one", tx -> write(tx, insert("a"))), "[sale] instead of [shop]");
+        assertOtherWork(() -> run(coordinator, "one", tx -> write(tx, insert("b"))), "[sale] instead of [shop]");
+        assertOtherWork(() -> run(coordinator, "one", tx -> write(tx, insert("a"))), "[sale] instead of [shop]");
         assertOtherWork(
-                coordinator.begin("one").threePhase().run(tx -> tx.enlist(raw("refund"), new byte[0])), "[refund]");
+                () -> coordinator.begin("one").threePhase().run(tx -> tx.enlist(raw("refund"), new byte[0])),
+                "[refund]");
         assertOtherWork(
-                run(coordinator, "two", tx -> {
+                () -> run(coordinator, "two", tx -> {
                     tx.enlist(raw("refund"), new byte[0]);
                     throw new SQLException("failed");
                 }),
@@ -127,13 +176,9 @@ class RepeatedGidTest {
         assertThat(shop.items()).containsExactly("a");
     }
 
-    private static void assertOtherWork(Outcome<?> outcome, String difference) {
-        assertOtherWork(outcome::orElseThrow, difference);
-    }
-
     private static void assertOtherWork(ThrowingCallable run, String difference) {
         assertThatThrownBy(run)
-                .isInstanceOf(OutcomeUnknownException.class)
+                .isInstanceOf(ReusedGidException.class)
                 .hasMessageContainingAll(difference, "a gid of its own");
     }
 }

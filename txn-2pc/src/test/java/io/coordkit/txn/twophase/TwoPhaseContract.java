@@ -147,7 +147,7 @@ abstract class TwoPhaseContract extends LockingRules {
             insert(tx, "orders", "again");
             return "again";
         });
-        assertThat(again).isEqualTo(new Outcome.Committed<>(gid, "again"));
+        assertThat(again).isEqualTo(new Outcome.Committed<>(gid, "done"));
         await("nothing is prepared", () -> prepared(orders).isEmpty());
         // A branch leaves that list before it has ended. Unlike a query, a write of the same key waits for its end.
         withConnection(orders, connection -> {

@@ -124,10 +124,13 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
             TableState found = tables.open(session, LogTable.NAME, SqlTxnLog.class);
             QualifiedTable log = found.table();
             QualifiedTable leases = tables.ensure(session, LeaseTable.NAME, SqlTxnLog.class);
-            Optional<String> lack = SqlLogAccess.lackOfFacts(found);
+            boolean hasFacts = SqlLogAccess.lackOfFacts(found).isEmpty();
+            Optional<String> lack = SqlLogAccess.lackOfValue(found);
             lack.ifPresent(text -> LoggerFactory.getLogger(SqlTxnLog.class)
-                    .warn("Transactions are logged without their kind, abort code and trace. {}", text));
-            boolean hasFacts = lack.isEmpty();
+                    .warn(
+                            "Transactions are logged without their {}, so a retry returns the value of its own body. {}",
+                            hasFacts ? "value" : "kind, abort code, trace and value",
+                            text));
             Dialect dialect = session.dialect();
             Dialect.SizeLimit largest = dialect.largestValue(session);
             String url = String.valueOf(session.connection().getMetaData().getURL());
@@ -136,7 +139,7 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
                             new LogDatabase(client, client.acceptsCallers(url)),
                             log,
                             hasFacts,
-                            new LogTable(dialect, log, hasFacts, dialect.currentRole(session)),
+                            new LogTable(dialect, log, hasFacts, lack.isEmpty(), dialect.currentRole(session)),
                             new LeaseTable(dialect, leases, log, hasFacts)),
                     new DecisionLimit(largest.bytes(), largest.name()));
         });

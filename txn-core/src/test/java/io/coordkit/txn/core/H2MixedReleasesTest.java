@@ -29,6 +29,22 @@ class H2MixedReleasesTest extends MixedReleasesContract {
         return database;
     }
 
+    @Override
+    void migrate(DataSource database) {
+        Jdbi.create(database)
+                .useHandle(handle -> handle.execute(
+                        "RUNSCRIPT FROM 'classpath:/io/coordkit/txn/core/tables/h2/R__coordkit_txn_core_003.sql'"));
+    }
+
+    @Test
+    void lastRelease_continuesFilesWithValues() {
+        Path files = directory.resolve("files");
+        try (ReleasedLogs released = new ReleasedLogs()) {
+            released.ask(files, "commit released-1");
+            assertValuesAreShared(released, files, () -> FileTxnLog.open(files));
+        }
+    }
+
     @Test
     void tableOfTheFirstRelease_worksWithoutTheFacts_untilAnAdministratorAddsTheColumns() throws Exception {
         FirstRelease.loadTables(database());

@@ -20,6 +20,7 @@ import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -82,6 +83,16 @@ class LogFormatTest {
         assertThat(image.frames()).extracting(LogFrame::changes).containsExactly(first, SECOND);
         assertThat(image.frames()).extracting(LogFrame::millis).containsExactly(1_500L, 1_600L);
         assertThat(image.durable()).isEqualTo(image.frames().get(1).offset());
+    }
+
+    @Test
+    void value_followsItsPut_asAForgottenTextThatIsNoGid() throws IOException {
+        List<LogChange> withValue = first(FACTS.withValue("0:long:17"));
+        List<LogChange> spelledOut = new ArrayList<>(FIRST);
+        spelledOut.add(new LogChange.Forgotten(List.of("value 0:long:17")));
+
+        assertThat(LogChange.encode(withValue)).isEqualTo(LogChange.encode(spelledOut));
+        assertThat(ChangeCodec.read(LogChange.encode(spelledOut))).isEqualTo(withValue);
     }
 
     @Test

@@ -33,6 +33,7 @@ class PostgreSqlLargeLogTest {
                 sql.dialect(),
                 TableCatalog.of(sql, Optional.empty()).ensure(sql, LogTable.NAME, SqlTxnLog.class),
                 true,
+                true,
                 StatementSetting.NONE);
         sql.update("ALTER TABLE coordkit_txn_log SET (autovacuum_enabled = false)");
         sql.update("INSERT INTO coordkit_txn_log SELECT n, 2, 3 + n % 3 / 2, 1, 'first/1', '',"

@@ -74,7 +74,7 @@ abstract class SharedDecisionCases {
     }
 
     private static TxnFacts facts(TxnProposal proposal) {
-        return proposal.gid().endsWith("7") ? TxnFacts.NONE.tracedBy(TRACE) : TxnFacts.NONE;
+        return proposal.gid().endsWith("7") ? TxnFacts.NONE.tracedBy(TRACE).withValue(proposal.gid()) : TxnFacts.NONE;
     }
 
     private List<TxnRecord> decideAll(TxnProposal... proposals) {

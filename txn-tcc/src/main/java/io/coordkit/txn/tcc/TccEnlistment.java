@@ -3,22 +3,25 @@ package io.coordkit.txn.tcc;
 import io.coordkit.internal.logging.Causes;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.AbortCode;
+import io.coordkit.txn.AlreadyCommittedException;
 import io.coordkit.txn.Codec;
+import io.coordkit.txn.LogUnavailableException;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
+import io.coordkit.txn.ReusedGidException;
 import io.coordkit.txn.TccTransaction;
 import io.coordkit.txn.TryFailedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
 import io.coordkit.txn.coordinator.internal.DecisionWriter;
 import io.coordkit.txn.coordinator.internal.EnlistedBranches;
+import io.coordkit.txn.coordinator.internal.RunRequests;
 import io.coordkit.txn.coordinator.internal.RunValue;
 import io.coordkit.txn.coordinator.internal.TransactionRun;
 import io.coordkit.txn.coordinator.internal.TxnTerms;
 import io.coordkit.txn.internal.PayloadChecks;
 import java.io.IOException;
-import java.util.Arrays;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.locks.ReentrantLock;
@@ -61,7 +64,7 @@ final class TccEnlistment implements TccTransaction {
     @Override
     public <Q> String enlist(ParticipantType<Q, ?> participant, Q request) {
         byte[] payload = participant.request().write(request);
-        return inTurn(() -> branches.enlist(participant.name(), payload));
+        return inTurn(() -> branches.enlist(participant, payload).branch().id());
     }
 
     @Override
@@ -88,16 +91,13 @@ final class TccEnlistment implements TccTransaction {
         }
         try {
             branches.requireNoJoinedFailure();
-            byte[] bytes = participant.request().write(request);
-            branches.enlist(participant.name(), bytes);
+            RunRequests.Request enlisted =
+                    branches.enlist(participant, participant.request().write(request));
             if (run == null) {
                 run = coordinator.open(gid(), terms, branches.branches().size());
             }
             Optional<Codec<R>> codec = participant.result();
-            Optional<Payload> result = run.call(
-                    branches.branches(),
-                    codec.isPresent(),
-                    earlier -> isWrittenAs(participant.request(), earlier, bytes));
+            Optional<Payload> result = run.call(branches.branches(), codec.isPresent(), enlisted::isSame);
             return codec.isEmpty() ? null : read(participant.name(), codec.get(), result.orElseThrow(), run);
         } catch (RuntimeException e) {
             failedCall = e;
@@ -105,15 +105,6 @@ final class TccEnlistment implements TccTransaction {
         } catch (Throwable e) { // a codec can throw an Error, or a checked exception of another JVM language
             failedCall = new TxnException("This run of transaction '" + gid() + "' cannot commit: a call failed", e);
             throw e;
-        }
-    }
-
-    /** Whether today's codec writes these bytes for an earlier request. */
-    private static <Q> boolean isWrittenAs(Codec<Q> codec, Payload earlier, byte[] bytes) {
-        try {
-            return Arrays.equals(codec.write(PayloadChecks.readNew(codec, earlier.toByteArray())), bytes);
-        } catch (IOException | RuntimeException unreadable) {
-            return false;
         }
     }
 
@@ -151,7 +142,8 @@ final class TccEnlistment implements TccTransaction {
     }
 
     /** Decides the transaction after its body has returned. */
-    <T> Outcome<T> end(RunValue<T> value, DecisionWriter<T> writer) throws InterruptedException {
+    <T> Outcome<T> end(T ofBody, @Nullable Callable<T> stored, DecisionWriter<T> writer) throws InterruptedException {
+        RunValue<T> value = RunValue.returned(ofBody, stored, requests());
         return run == null
                 ? coordinator
                         .begin(gid(), coordinator.start(terms), branches.end(), writer)
@@ -160,7 +152,7 @@ final class TccEnlistment implements TccTransaction {
     }
 
     /**
-     * Proposes an abort after the body has failed, if a branch may be tried.
+     * Proposes an abort after the body has failed, if a branch may be tried, or if the log has a commit to return.
      *
      * @param stored see {@link RunValue#stored}
      * @return the outcome for the caller; empty if the caller gets the failure itself
@@ -169,11 +161,22 @@ final class TccEnlistment implements TccTransaction {
         proposeAbort(); // so that calls on other threads end at once
         var all = inTurn(branches::end);
         if (run == null) {
-            return Optional.empty();
+            if (failure instanceof Error || failure instanceof LogUnavailableException || !isCommitted(failure)) {
+                return Optional.empty();
+            }
+            run = coordinator.open(gid(), terms, 0);
         }
         proposeAbort(); // another thread may have begun the run meanwhile
-        Outcome<T> outcome = run.finish(
-                all, RunValue.withoutBody(failure instanceof Error ? null : stored), coordinator.writerInLog());
+        Outcome<T> outcome;
+        try {
+            var value = RunValue.failed(failure, failure instanceof Error ? null : stored, requests());
+            outcome = run.finish(all, value, coordinator.writerInLog());
+        } catch (ReusedGidException | AlreadyCommittedException e) {
+            if (failure instanceof Error) {
+                return Optional.empty();
+            }
+            throw e;
+        }
         if (failure instanceof Error) {
             return Optional.empty();
         }
@@ -184,15 +187,9 @@ final class TccEnlistment implements TccTransaction {
                     ? Optional.of(new Outcome.Aborted<>(gid(), aborted.reason()))
                     : Optional.empty();
         }
-        if (stored != null) { // it has the earlier run's value, or says why not
-            log.info(
-                    "Transaction {}: its body has failed, and the outcome is {}",
-                    gid(),
-                    outcome.getClass().getSimpleName(),
-                    failure);
-            return Optional.of(outcome);
-        }
-        if (outcome instanceof Outcome.Unknown<T> unknown) {
+        if (stored == null
+                && outcome instanceof Outcome.Unknown<T> unknown
+                && !(unknown.cause() instanceof AlreadyCommittedException)) {
             TxnException cause = new TxnException(
                     "This run of transaction '" + gid() + "' failed, and no abort is confirmed: "
                             + unknown.cause().getMessage(),
@@ -200,12 +197,35 @@ final class TccEnlistment implements TccTransaction {
             cause.addSuppressed(unknown.cause());
             return Optional.of(new Outcome.Unknown<>(gid(), cause));
         }
-        return Optional.of(new Outcome.Unknown<>(
+        log.info(
+                "Transaction {}: its body has failed, and the outcome is {}",
                 gid(),
-                new TxnException(
-                        "An earlier run has committed transaction '" + gid()
-                                + "'. This run failed, so it has no value: " + failure.getMessage(),
-                        failure)));
+                outcome.getClass().getSimpleName(),
+                failure);
+        return Optional.of(outcome);
+    }
+
+    /** A retry often fails just because the first run has committed, for example on a cart that is empty now. */
+    private boolean isCommitted(Throwable failure) {
+        try {
+            return coordinator
+                    .outcome(gid())
+                    .filter(earlier -> earlier.state().isCommit())
+                    .isPresent();
+        } catch (IllegalStateException closed) {
+            return false;
+        } catch (TxnException e) {
+            var unanswered = new LogUnavailableException(
+                    "The body of transaction '" + gid() + "' has failed, and the transaction log does not tell whether"
+                            + " an earlier run has committed it. No participant was called. Retry with the same gid",
+                    e);
+            unanswered.addSuppressed(failure);
+            throw unanswered;
+        }
+    }
+
+    private RunRequests requests() {
+        return branches.requests(name -> false);
     }
 
     private void proposeAbort() {

@@ -8,7 +8,6 @@ import io.coordkit.txn.Tcc.TccBody;
 import io.coordkit.txn.Tcc.TccCall;
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
 import io.coordkit.txn.coordinator.internal.DecisionWriter;
-import io.coordkit.txn.coordinator.internal.RunValue;
 import io.coordkit.txn.coordinator.internal.TxnTerms;
 import io.coordkit.txn.internal.TxnNames;
 import java.time.Duration;
@@ -104,7 +103,7 @@ final class TccRun implements TccCall {
             }
             return outcome.get();
         }
-        return transaction.end(new RunValue<>(value, stored), writer);
+        return transaction.end(value, stored, writer);
     }
 
     private <T> T runBody(TccBody<T> body, TccEnlistment transaction) {

@@ -14,6 +14,7 @@ import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
+import io.coordkit.txn.ReusedGidException;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.spi.BranchCall;
@@ -193,11 +194,8 @@ class OtherBranchesTest {
 
         assertThat(tcc.begin("order").timeout(MAX_WAIT).run(tx -> tx.call(upgraded, "book")))
                 .isEqualTo(first);
-        assertThat(tcc.begin("order")
-                        .timeout(MAX_WAIT)
-                        .run(tx -> tx.call(upgraded, "lamp"))
-                        .toString())
-                .contains("Unknown", "other requests");
+        assertThatThrownBy(() -> tcc.begin("order").timeout(MAX_WAIT).run(tx -> tx.call(upgraded, "lamp")))
+                .isInstanceOf(ReusedGidException.class);
         assertThat(effects).containsExactly("try", "confirm");
     }
 

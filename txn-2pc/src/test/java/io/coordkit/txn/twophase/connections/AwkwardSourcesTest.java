@@ -154,7 +154,7 @@ class AwkwardSourcesTest {
                 Handle operator = Jdbi.open(shop.url())) {
             XaDatabase database = XaDatabase.of("shop", shop.source()).withAnswerTimeout(Duration.ofSeconds(5));
             TwoPhase coordinator = shop.open(shop.builder(database, true));
-            operator.begin().execute("INSERT INTO coordkit_xa_outcome VALUES ('one', 0, '', 0)");
+            operator.begin().execute("INSERT INTO coordkit_xa_outcome VALUES ('one', 0, '', 0, NULL)");
             try {
                 assertThatThrownBy(() -> coordinator.resolve("one")).isInstanceOf(TxnException.class);
                 String waiting =

@@ -19,7 +19,6 @@ import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnProposal;
-import io.coordkit.txn.spi.TxnRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -173,40 +172,32 @@ public final class CoordinatorEngine implements AutoCloseable {
         Duration since = runtime.since(start.nanos());
         runtime.observer().on(new CoordEvent.TxnDecided(gid, committed, decided.reason(), since));
         runtime.observer().on(new CoordEvent.TxnFinished(gid, committed, since));
-        return answer(decided, value);
+        return committed ? new Outcome.Committed<>(gid, value) : new Outcome.Aborted<>(gid, decided.reason());
     }
 
     /**
-     * Whether the log has a commit that a run with these participants repeats.
+     * Returns the commit of a gid, if the log has one.
      *
-     * @throws io.coordkit.txn.TxnException if other work has committed the gid, or the log does not answer
+     * @throws io.coordkit.txn.TxnException if the log does not answer
      */
-    public boolean hasCommitOf(String gid, Set<String> participants) {
-        Optional<TxnRecord> commit = runtime.threads()
+    public Optional<EarlierCommit> commitInLog(String gid) {
+        return runtime.threads()
                 .askLog(() -> runtime.log().find(gid))
-                .filter(entry -> entry.state().isCommit());
-        commit.ifPresent(entry -> DuplicateGidCheck.requireSameWork(runtime, entry, participants));
-        return commit.isPresent();
+                .filter(entry -> entry.state().isCommit())
+                .map(entry -> EarlierCommit.read(runtime, entry));
     }
 
     /** Rejects a gid that another kind of transaction has committed. */
     public void requireSameKind(String gid) {
-        DuplicateGidCheck.requireSameKind(runtime, gid);
+        runtime.threads()
+                .askLog(() -> runtime.log().facts(gid))
+                .ifPresent(facts -> DuplicateGidCheck.requireSameKind(runtime, gid, facts));
     }
 
-    /** Returns the outcome of a transaction that was already decided when the caller ran it again. */
-    private static <T> Outcome<T> answer(TxnStatus decided, T value) {
-        return decided.state().isCommit()
-                ? new Outcome.Committed<>(decided.gid(), value)
-                : new Outcome.Aborted<>(decided.gid(), decided.reason());
-    }
-
-    /** Returns the outcome of a decided transaction. Loads the stored value of a commit if the caller has asked for it. */
-    public <T> Outcome<T> answer(TxnStatus decided, TxnStart start, RunValue<T> value) {
-        return value.stored() != null && decided.state().isCommit()
-                ? new Phase2Wait(decided.gid(), start, runtime)
-                        .forStoredValue(decided.state().isFinished(), value.stored())
-                : answer(decided, value.ofBody());
+    /** Returns the outcome of a run whose branches have not voted; see {@link EarlierCommit#answer}. */
+    public <T> Outcome<T> answer(EarlierCommit commit, TxnStart start, Set<String> participants, RunValue<T> value) {
+        Phase2Wait wait = new Phase2Wait(commit.gid(), start, runtime);
+        return commit.answer(value, participants, any -> !commit.branches().isEmpty(), wait, runtime);
     }
 
     /** Locates the log now, so that the first transactions can use {@link #logFor}. A failure only delays that. */

@@ -2,6 +2,7 @@ package io.coordkit.txn.coordinator.internal;
 
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Remedy;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.internal.PayloadSize;
 import io.coordkit.txn.spi.TxnBranch;
@@ -9,6 +10,7 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,6 +21,7 @@ public final class EnlistedBranches {
     private final String part;
     private final Set<String> participants;
     private final List<TxnBranch> branches = new ArrayList<>();
+    private final List<RunRequests.Request> requests = new ArrayList<>();
     private @Nullable TxnException broken;
     private boolean ended;
 
@@ -40,19 +43,29 @@ public final class EnlistedBranches {
     /**
      * Adds a branch.
      *
-     * @return the branch's ID: 1 for the first branch, 2 for the second, and so on. So if the body runs again, the same
-     *     work gets the same ID
+     * @param payload the request, as the participant's codec has written it
+     * @return the request. Its branch's ID is 1 for the first branch, 2 for the second, and so on. So if the body runs
+     *     again, the same work gets the same ID
      * @throws IllegalArgumentException if no participant of that name is registered
      */
-    public String enlist(String participant, byte[] payload) {
+    public RunRequests.Request enlist(ParticipantType<?, ?> type, byte[] payload) {
+        String participant = type.name();
         if (!participants.contains(participant)) {
             throw new IllegalArgumentException("This service has no participant '" + LogText.excerpt(participant)
                     + "', only " + participants.stream().sorted().toList() + ". "
                     + Remedy.addParticipant(part, participant));
         }
         String id = Integer.toString(next());
-        add(new TxnBranch(id, participant, PayloadSize.request(participant, payload)));
-        return id;
+        var request = new RunRequests.Request(
+                new TxnBranch(id, participant, PayloadSize.request(participant, payload)), type.request());
+        add(request.branch());
+        requests.add(request);
+        return request;
+    }
+
+    /** The requests of the enlisted branches so far; see {@link RunRequests#isDatabase}. */
+    public RunRequests requests(Predicate<String> isDatabase) {
+        return new RunRequests(List.copyOf(requests), isDatabase);
     }
 
     /** The branches so far, as a view that cannot be changed. */

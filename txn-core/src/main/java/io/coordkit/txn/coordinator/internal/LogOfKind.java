@@ -81,8 +81,8 @@ public class LogOfKind implements TxnLog, LogAccess.Source {
     }
 
     /** Returns the stored kind of a transaction if it differs from this one. */
-    Optional<String> otherKind(String gid) {
-        return log.facts(gid).map(TxnFacts::kind).filter(its -> !its.isEmpty() && !its.equals(kind));
+    Optional<String> otherKind(TxnFacts facts) {
+        return Optional.of(facts.kind()).filter(its -> !its.isEmpty() && !its.equals(kind));
     }
 
     private boolean canCarryOut(TxnRecord withoutKind) {
@@ -139,7 +139,7 @@ public class LogOfKind implements TxnLog, LogAccess.Source {
     /** @throws IllegalStateException if the transaction is of another kind */
     @Override
     public Optional<TxnRecord> retry(String gid, String coordinator) {
-        Optional<String> its = otherKind(gid);
+        Optional<String> its = log.facts(gid).flatMap(this::otherKind);
         if (its.isPresent()) {
             throw new IllegalStateException("Transaction '" + gid + "' is of kind '" + its.get()
                     + "', which this coordinator cannot carry out: retry it at a coordinator of that kind, or run: "

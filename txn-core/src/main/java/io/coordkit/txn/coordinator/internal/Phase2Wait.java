@@ -105,7 +105,7 @@ final class Phase2Wait {
             if (!isFinished && !awaitFinishedInLog()) {
                 return withoutValue("not all its branches have committed yet", null);
             }
-            return new Outcome.Committed<>(gid, stored.call());
+            return new Outcome.Committed<>(gid, stored.call(), true);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return withoutValue("this thread was interrupted", e);

@@ -4,15 +4,26 @@ import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the value of a run comes from if its transaction is committed.
+ * What the body of a run has produced. If another run has committed the gid, this is compared with that commit.
  *
- * @param ofBody what the body has returned in this run
- * @param stored loads the value if another run may have made the commit; null to return {@code ofBody} then too
+ * @param ofBody what the body has returned in this run; null if it has failed
+ * @param text what is stored with a commit by this run, see {@link ValueText}; empty if the body has failed
+ * @param stored the function of {@code runOrLoad}, which loads the value of another run's commit
  */
-public record RunValue<T>(T ofBody, @Nullable Callable<T> stored) {
+public record RunValue<T>(
+        T ofBody,
+        String text,
+        @Nullable Throwable failure,
+        @Nullable Callable<T> stored,
+        RunRequests requests) {
+    /** For a run whose body has returned. */
+    public static <T> RunValue<T> returned(T value, @Nullable Callable<T> stored, RunRequests requests) {
+        return new RunValue<>(value, ValueText.of(value), null, stored, requests);
+    }
+
     /** For a run whose body has failed. */
     @SuppressWarnings("NullAway") // see Outcome.Committed
-    public static <T> RunValue<T> withoutBody(@Nullable Callable<T> stored) {
-        return new RunValue<>(null, stored);
+    public static <T> RunValue<T> failed(Throwable failure, @Nullable Callable<T> stored, RunRequests requests) {
+        return new RunValue<>(null, "", failure, stored, requests);
     }
 }

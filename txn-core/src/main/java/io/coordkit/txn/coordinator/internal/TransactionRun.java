@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -98,7 +99,6 @@ public final class TransactionRun {
         return phase.tryNow(branch, endpoint);
     }
 
-    /** A request gets other bytes when its class gains a property, even if the property has no value. */
     private Optional<TxnBranch> committedWithOtherBytes(TxnBranch branch) {
         BranchIdentity tried = BranchIdentity.of(context.gid(), branch);
         try {
@@ -167,33 +167,42 @@ public final class TransactionRun {
         }
         ProposedDecision proposed;
         try {
-            askForVotes(branches, writer);
+            askForVotes(branches, value, writer);
             proposed = phase.verdict();
         } catch (InterruptedException e) {
             proposed = interrupt();
         }
         boolean interrupted = wasInterrupted();
         TxnProposal proposal = proposal(proposed, branches);
-        Outcome<T> outcome = runner.decide(
-                proposal,
-                proposal.branches().stream().filter(this::isCalled).toList(),
-                facts(proposed),
-                value,
-                writer,
-                interrupted
-                        ? new TxnStart(began.terms().withPhase2Timeout(Duration.ZERO), began.nanos(), began.deadline())
-                        : began,
-                wait);
-        if (interrupted && outcome instanceof Outcome.Aborted) {
-            throw new InterruptedException("Transaction '" + context.gid() + "' was interrupted and is aborted");
+        var tried = new TransactionRunner.Tried(
+                proposal.branches().stream().filter(this::isCalled).toList(), Set.copyOf(phase.readOnly()));
+        Outcome<T> outcome;
+        try {
+            outcome = runner.decide(
+                    proposal,
+                    tried,
+                    facts(proposed, value),
+                    value,
+                    writer,
+                    interrupted
+                            ? new TxnStart(
+                                    began.terms().withPhase2Timeout(Duration.ZERO), began.nanos(), began.deadline())
+                            : began,
+                    wait);
+        } finally {
+            if (interrupted) {
+                Thread.currentThread().interrupt();
+            }
         }
-        if (interrupted) {
-            Thread.currentThread().interrupt();
+        if (interrupted && outcome instanceof Outcome.Aborted) {
+            var unusedFlag = Thread.interrupted();
+            throw new InterruptedException("Transaction '" + context.gid() + "' was interrupted and is aborted");
         }
         return outcome;
     }
 
-    private void askForVotes(List<TxnBranch> branches, DecisionWriter<?> writer) throws InterruptedException {
+    private void askForVotes(List<TxnBranch> branches, RunValue<?> value, DecisionWriter<?> writer)
+            throws InterruptedException {
         List<TxnBranch> first = branches.stream()
                 .filter(branch -> !isCalled(branch) && !writer.votesLast(branch))
                 .toList();
@@ -202,7 +211,7 @@ public final class TransactionRun {
         if (last.isEmpty()) {
             phase.start(first);
         } else if (phase.collect(first)) {
-            writer.beforeLastVote(proposal(ProposedDecision.COMMIT, branches), facts(ProposedDecision.COMMIT));
+            writer.beforeLastVote(proposal(ProposedDecision.COMMIT, branches), facts(ProposedDecision.COMMIT, value));
             phase.start(last);
         }
     }
@@ -210,7 +219,7 @@ public final class TransactionRun {
     /** Leaves out the branches that have ended with a read-only vote. */
     private TxnProposal proposal(ProposedDecision proposed, List<TxnBranch> branches) {
         return new TxnProposal(
-                context.gid(),
+                new String(context.gid()), // see TransactionRunner.isProvablyWritten
                 proposed.decision(),
                 began.deadline(),
                 runtime.membership().coordinator(),
@@ -219,7 +228,8 @@ public final class TransactionRun {
                         .toList());
     }
 
-    private TxnFacts facts(ProposedDecision proposed) {
-        return proposed.facts().tracedBy(context.traceparent());
+    private TxnFacts facts(ProposedDecision proposed, RunValue<?> value) {
+        TxnFacts facts = proposed.facts().tracedBy(context.traceparent());
+        return proposed.decision().isCommit() ? facts.withValue(value.text()) : facts;
     }
 }

@@ -5,6 +5,7 @@ import io.coordkit.internal.logging.StackTraces;
 import io.coordkit.internal.logging.Throttle;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.txn.AbortCode;
+import io.coordkit.txn.AlreadyCommittedException;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.internal.BranchIdentity;
@@ -16,6 +17,7 @@ import io.coordkit.txn.spi.TxnProposal;
 import io.coordkit.txn.spi.TxnRecord;
 import java.time.Duration;
 import java.util.List;
+import java.util.Set;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -134,13 +136,17 @@ final class TransactionRunner {
     }
 
     /**
-     * Writes the proposed decision, and starts the second phase for the decision that the log returns.
+     * What the first phase has learned about the branches.
      *
      * @param called the branches from whose results the value may be made
+     * @param readOnly the branches that have ended with their vote
      */
+    record Tried(List<TxnBranch> called, Set<TxnBranch> readOnly) {}
+
+    /** Writes the proposed decision, and starts the second phase for the decision that the log returns. */
     <T> Outcome<T> decide(
             TxnProposal proposal,
-            List<TxnBranch> called,
+            Tried tried,
             TxnFacts facts,
             RunValue<T> value,
             DecisionWriter<T> writer,
@@ -162,7 +168,7 @@ final class TransactionRunner {
             log.warn("Transaction {} is aborted, because its local work failed: {}", gid, String.valueOf(e.getCause()));
             TxnProposal abort = proposal.aborting(FailedWork.reason(e));
             Outcome<T> outcome =
-                    decide(abort, called, facts.abortedBy(AbortCode.LOCAL_WORK_FAILED, ""), value, writer, began, wait);
+                    decide(abort, tried, facts.abortedBy(AbortCode.LOCAL_WORK_FAILED, ""), value, writer, began, wait);
             if (outcome instanceof Outcome.Committed
                     || (outcome instanceof Outcome.Unknown && value.stored() != null)) {
                 return outcome;
@@ -190,26 +196,30 @@ final class TransactionRunner {
         if (!entry.state().isCommit()) {
             return new Outcome.Aborted<>(gid, entry.reason());
         }
-        if (!isWritten(proposal, entry) || !entry.branches().equals(proposal.branches())) {
-            try {
-                DuplicateGidCheck.requireSameWork(runtime, entry, DuplicateGidCheck.participants(proposal.branches()));
-            } catch (TxnException | IllegalStateException e) { // the latter if the coordinator is being closed
-                return new Outcome.Unknown<>(gid, e);
-            }
-        }
-        if (value.stored() != null && !isProvablyWritten(proposal, entry)) {
-            return wait.forStoredValue(entry.state().isFinished(), value.stored());
-        }
-        return called.isEmpty() || hasAll(entry, called)
+        return isProvablyWritten(proposal, entry)
                 ? new Outcome.Committed<>(gid, value.ofBody())
-                : new Outcome.Unknown<>(
-                        gid,
-                        new TxnException(
-                                "An earlier run has committed transaction '" + gid + "' without a branch that this run"
-                                        + " has called. Its calls had other participants, other requests or another"
-                                        + " order. Only that run takes effect, so this one has no value. Use a new"
-                                        + " gid only for different work",
-                                null));
+                : answerFrom(entry, proposal, tried, value, wait);
+    }
+
+    /** Returns the outcome of a run that has found this commit in the log. */
+    private <T> Outcome<T> answerFrom(
+            TxnRecord entry, TxnProposal proposal, Tried tried, RunValue<T> value, Phase2Wait wait) {
+        String gid = entry.gid();
+        EarlierCommit commit;
+        try {
+            commit = EarlierCommit.read(runtime, entry);
+        } catch (TxnException | IllegalStateException e) { // the latter if the coordinator is being closed
+            return new Outcome.Unknown<>(gid, e);
+        }
+        Outcome<T> outcome = commit.answer(
+                value, DuplicateGidCheck.participants(proposal.branches()), tried.readOnly()::contains, wait, runtime);
+        if (commit.hasValue() || value.stored() != null) {
+            return outcome;
+        }
+        if (value.failure() != null || !hasAll(entry, tried.called())) {
+            return new Outcome.Unknown<>(gid, new AlreadyCommittedException(gid, value.failure()));
+        }
+        return new Outcome.Committed<>(gid, value.ofBody(), !isWritten(proposal, entry));
     }
 
     /** Starts the second phase, and waits for as much of it as the run's options say. */
@@ -239,8 +249,8 @@ final class TransactionRunner {
 
     /**
      * Two runs of a gid on one coordinator can make equal proposals. But a log that has stored this one returns an entry
-     * with its very objects, while a log that has found an entry returns what it has read. Each run has its own branches.
-     * Without branches, only local work has an effect, and then the log is a database.
+     * with its very objects, while a log that has found an entry returns what it has read. Each run has its own branches,
+     * and its own copy of the gid.
      */
     @SuppressWarnings({"ReferenceEquality", "StringEquality"})
     private static boolean isProvablyWritten(TxnProposal proposal, TxnRecord entry) {

@@ -33,9 +33,9 @@ public final class LogRules {
                 proposal.branches());
     }
 
-    /** Returns the facts to store with an entry: for a commit, these facts without the cause of an abort. */
+    /** Returns the facts to store with an entry: a commit has no cause of an abort, and an abort has no value. */
     public static TxnFacts kept(TxnRecord entry, TxnFacts facts) {
-        return entry.state().isCommit() ? facts.committed() : facts;
+        return entry.state().isCommit() ? facts.committed() : facts.withValue("");
     }
 
     /**

@@ -78,9 +78,8 @@ class DecisionTest {
             return method.invoke(log, arguments);
         };
         try (Tcc tcc = coordinator(proxy(overtaken)).open()) {
-            Outcome<String> outcome = tcc.begin("order").timeout(LONG).run(tx -> tx.enlist(raw("stock"), new byte[0]));
-
-            assertThatThrownBy(outcome::orElseThrow).hasStackTraceContaining("[payments] instead of [stock]");
+            assertThatThrownBy(() -> tcc.begin("order").timeout(LONG).run(tx -> tx.enlist(raw("stock"), new byte[0])))
+                    .hasStackTraceContaining("[payments] instead of [stock]");
         }
     }
 

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.txn.Outcome;
-import io.coordkit.txn.OutcomeUnknownException;
 import io.coordkit.txn.Payload;
+import io.coordkit.txn.ReusedGidException;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.Tcc.TccBody;
 import io.coordkit.txn.core.SqlTxnLog;
@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
 
@@ -73,12 +74,12 @@ class OwnKindTest {
                 .log(log)
                 .participant("stock", call -> CompletableFuture.completedFuture(new BranchReply.Done()))
                 .open()) {
-            assertThat(List.of(
-                            tcc.begin("invoice").run(reserve),
-                            tcc.begin("invoice").run(tx -> "only own writes", (connection, value) -> {})))
-                    .allSatisfy(outcome -> assertThatThrownBy(outcome::orElseThrow)
-                            .isInstanceOf(OutcomeUnknownException.class)
-                            .hasStackTraceContaining("of the kind 'two-phase'"));
+            assertThat(List.<ThrowingCallable>of(
+                            () -> tcc.begin("invoice").run(reserve),
+                            () -> tcc.begin("invoice").run(tx -> "only own writes", (connection, value) -> {})))
+                    .allSatisfy(run -> assertThatThrownBy(run)
+                            .isInstanceOf(ReusedGidException.class)
+                            .hasMessageContaining("of the kind 'two-phase'"));
             assertThat(tcc.begin("of-the-first-release").run(reserve)).isInstanceOf(Outcome.Committed.class);
         }
     }

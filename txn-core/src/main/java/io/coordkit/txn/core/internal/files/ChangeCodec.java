@@ -44,6 +44,11 @@ import java.util.List;
  * </ul>
  *
  * Segments of format 1 contain the kinds 1 to 4. Segments of format 2 contain the kinds 1, 3, 4 and 5.
+ *
+ * <p>The {@linkplain TxnFacts#value value} of a commit directly follows its put, in the same frame. Release 8 takes
+ * unknown kinds and further bytes for damage, but ignores a forgotten gid that it does not have. So the value is a change
+ * of kind 4 with one text: {@code value}, a space, and the value. No gid contains a space. Release 8 drops the
+ * value when it writes the entry again.
  */
 public final class ChangeCodec {
     private static final int CHAIN = 1;
@@ -52,6 +57,8 @@ public final class ChangeCodec {
     private static final int FORGOTTEN = 4;
     private static final int PUT_WITH_FACTS = 5;
     private static final int BRANCHES = 1;
+
+    private static final String VALUE = "value ";
 
     private ChangeCodec() {}
 
@@ -78,6 +85,11 @@ public final class ChangeCodec {
         }
         out.writeByte(kind);
         writeBlob(out, bytes.toByteArray());
+        if (change instanceof LogChange.Put put && !put.entry().facts().value().isEmpty()) {
+            write(
+                    out,
+                    new LogChange.Forgotten(List.of(VALUE + put.entry().facts().value())));
+        }
     }
 
     /**
@@ -91,12 +103,27 @@ public final class ChangeCodec {
         while (in.available() > 0) {
             int kind = in.readUnsignedByte();
             DataInputStream body = new DataInputStream(new ByteArrayInputStream(readBlob(in)));
-            changes.add(readChange(kind, body));
+            add(changes, readChange(kind, body));
             if (body.available() > 0) {
                 throw new IOException("bytes follow a change of kind " + kind);
             }
         }
         return changes;
+    }
+
+    /** Adds a change that was read. A value becomes a part of the put before it. */
+    private static void add(List<LogChange> changes, LogChange change) {
+        int last = changes.size() - 1;
+        if (change instanceof LogChange.Forgotten forgotten
+                && forgotten.gids().size() == 1
+                && forgotten.gids().get(0).startsWith(VALUE)
+                && last >= 0
+                && changes.get(last) instanceof LogChange.Put put) {
+            String value = forgotten.gids().get(0).substring(VALUE.length());
+            changes.set(last, new LogChange.Put(put.entry().withValue(value)));
+        } else {
+            changes.add(change);
+        }
     }
 
     private static LogChange readChange(int kind, DataInputStream body) throws IOException {

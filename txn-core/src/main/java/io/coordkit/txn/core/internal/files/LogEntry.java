@@ -31,7 +31,10 @@ public record LogEntry(TxnRecord transaction, TxnFacts facts, Instant decided, b
 
     /** The approximate size in bytes. */
     public long bytes() {
-        int fixed = 300 + transaction.reason().length() + note.length();
+        int fixed = 300
+                + transaction.reason().length()
+                + note.length()
+                + facts.value().length();
         return transaction.branches().stream()
                 .mapToLong(branch -> 64 + branch.payload().size())
                 .reduce(fixed, Long::sum);
@@ -40,6 +43,10 @@ public record LogEntry(TxnRecord transaction, TxnFacts facts, Instant decided, b
     public LogEntry finished() {
         TxnState end = transaction.state().isCommit() ? TxnState.COMMITTED : TxnState.ABORTED;
         return new LogEntry(with(end, transaction.epoch(), transaction.coordinator()), facts, decided, false, note);
+    }
+
+    LogEntry withValue(String value) {
+        return new LogEntry(transaction, facts.withValue(value), decided, needsAttention, note);
     }
 
     LogEntry marked(String newNote) {

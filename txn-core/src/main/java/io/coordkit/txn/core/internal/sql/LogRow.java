@@ -34,6 +34,9 @@ final class LogRow {
     /** The columns that {@link #facts} reads. A table of release 1 may lack them. */
     static final String FACTS = "kind, abort_code, abort_participant, traceparent";
 
+    /** The column of {@link TxnFacts#value}. A table of releases 1 to 8 may lack it. */
+    static final String VALUE = "run_value";
+
     private LogRow() {}
 
     static TxnStatus status(ResultSet rows) throws SQLException {
@@ -77,6 +80,11 @@ final class LogRow {
                 text(rows.getString("abort_code")),
                 text(rows.getString("abort_participant")),
                 text(rows.getString("traceparent")));
+    }
+
+    /** Reads the {@link #FACTS} and the {@link #VALUE}. */
+    static TxnFacts factsWithValue(ResultSet rows) throws SQLException {
+        return facts(rows).withValue(text(rows.getString(VALUE)));
     }
 
     private static String text(@Nullable String stored) {

@@ -42,6 +42,7 @@ public final class LogTable {
     private final Dialect dialect;
     private final QualifiedTable table;
     private final boolean hasFacts;
+    private final boolean hasValue;
     private final StatementSetting role;
     private final String now;
     private final String insert;
@@ -52,13 +53,15 @@ public final class LogTable {
      * Prepares the statements.
      *
      * @param hasFacts whether the table has the {@link LogRow#FACTS}
+     * @param hasValue whether it also has the {@link LogRow#VALUE}
      * @param role the role that may write to the table; local work may have chosen another one
      */
-    public LogTable(Dialect dialect, QualifiedTable table, boolean hasFacts, StatementSetting role) {
+    public LogTable(Dialect dialect, QualifiedTable table, boolean hasFacts, boolean hasValue, StatementSetting role) {
         this.role = role;
         this.dialect = dialect;
         this.table = table;
         this.hasFacts = hasFacts;
+        this.hasValue = hasValue;
         now = dialect.nowMillis();
         insert = insertAt(now);
         insertAfterWork = insertAt(dialect.nowMillisAfterWork());
@@ -80,12 +83,14 @@ public final class LogTable {
     private String insertInto() {
         return dialect.insertUnlessTableLocked() + " INTO " + table
                 + " (decided_ms, gid, format, state, epoch, coordinator, reason, deadline_ms,"
-                + " attention, note, branches" + (hasFacts ? ", " + LogRow.FACTS : "") + ")";
+                + " attention, note, branches" + (hasFacts ? ", " + LogRow.FACTS : "")
+                + (hasValue ? ", " + LogRow.VALUE : "") + ")";
     }
 
     /** The expressions for a new row. Its arguments are the {@link #values}. */
     private String row(String time) {
-        return time + ", ?, " + LogRow.FORMAT + ", ?, 1, ?, ?, ?, 0, '', ?" + (hasFacts ? ", ?, ?, ?, ?" : "");
+        return time + ", ?, " + LogRow.FORMAT + ", ?, 1, ?, ?, ?, 0, '', ?" + (hasFacts ? ", ?, ?, ?, ?" : "")
+                + (hasValue ? ", ?" : "");
     }
 
     /**
@@ -126,8 +131,12 @@ public final class LogTable {
                 entry.reason(),
                 entry.deadline().toEpochMilli(),
                 BranchCodec.encode(entry.branches())));
+        TxnFacts kept = LogRules.kept(entry, facts);
         if (hasFacts) {
-            values.addAll(LogRow.values(LogRules.kept(entry, facts)));
+            values.addAll(LogRow.values(kept));
+        }
+        if (hasValue) {
+            values.add(kept.value().isEmpty() ? null : kept.value());
         }
         return values;
     }
@@ -264,6 +273,9 @@ public final class LogTable {
     }
 
     public Optional<TxnFacts> facts(Statements sql, String gid) throws SQLException {
+        if (hasValue) {
+            return sql.first(LogRow::factsWithValue, select(LogRow.FACTS + ", " + LogRow.VALUE), gid);
+        }
         return hasFacts
                 ? sql.first(LogRow::facts, select(LogRow.FACTS), gid)
                 : sql.first(row -> TxnFacts.NONE, select("gid"), gid);

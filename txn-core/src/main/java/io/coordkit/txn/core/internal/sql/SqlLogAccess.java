@@ -63,7 +63,7 @@ public record SqlLogAccess(
                 database,
                 log,
                 hasFacts,
-                new LogTable(dialect, log, hasFacts, StatementSetting.NONE),
+                new LogTable(dialect, log, hasFacts, false, StatementSetting.NONE),
                 new LeaseTable(dialect, tables.find(sql, LeaseTable.NAME), log, hasFacts));
     }
 
@@ -72,6 +72,11 @@ public record SqlLogAccess(
         return Stream.of(LogRow.FACTS.split(", ", -1))
                 .flatMap(column -> log.lack(column).stream())
                 .findFirst();
+    }
+
+    /** Says why the log's table cannot store {@link TxnFacts#value}, and what to do. Empty if it can. */
+    public static Optional<String> lackOfValue(TableState log) {
+        return lackOfFacts(log).or(() -> log.lack(LogRow.VALUE));
     }
 
     @Override
