@@ -92,7 +92,7 @@ class ValueTextTest {
     void otherValues_areNeverReturned() {
         List<Object> containsItself = new ArrayList<>();
         containsItself.add(containsItself);
-        for (Object value : List.of(Map.of(), new Order(17, new StringBuilder("x")), containsItself)) {
+        for (Object value : List.of(Map.of(), new Order(17, new Object()), containsItself)) {
             assertNoValue(value, value);
         }
         assertNoValue(17L, "a body that now returns another type");

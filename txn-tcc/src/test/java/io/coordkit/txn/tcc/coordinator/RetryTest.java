@@ -29,9 +29,9 @@ class RetryTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final String GID = "cart-17";
     private static final ParticipantType<String, Void> STOCK = ParticipantType.of("stock", Codec.text());
-    private static final RuntimeException EMPTY_CART = new IllegalStateException("the cart is empty");
-    private static final TccBody<String> FAILING = tx -> {
-        throw EMPTY_CART;
+    private final RuntimeException emptyCart = new IllegalStateException("the cart is empty");
+    private final TccBody<String> failing = tx -> {
+        throw emptyCart;
     };
 
     private final JdbcConnectionPool pool =
@@ -81,7 +81,7 @@ class RetryTest {
 
         assertThatThrownBy(() -> begin().run(order(new Object(), "book")))
                 .isInstanceOf(AlreadyCommittedException.class);
-        assertDuplicate(begin().runOrLoad(FAILING, () -> "loaded"), "loaded");
+        assertDuplicate(begin().runOrLoad(failing, () -> "loaded"), "loaded");
     }
 
     @Test
@@ -128,9 +128,9 @@ class RetryTest {
     void bodyThatFailsAfterAnotherRequest_isNoRetry() throws Exception {
         begin().run(order("first", "book"));
 
-        assertThatThrownBy(() -> begin().run(tx -> tx.enlist(STOCK, "lamp") + FAILING.run(tx)))
+        assertThatThrownBy(() -> begin().run(tx -> tx.enlist(STOCK, "lamp") + failing.run(tx)))
                 .isInstanceOf(ReusedGidException.class)
-                .hasCause(EMPTY_CART);
+                .hasCause(emptyCart);
     }
 
     @Test
@@ -139,15 +139,15 @@ class RetryTest {
         execute("UPDATE coordkit_txn_log SET run_value = NULL, coordinator = 'release-8/1'");
 
         assertDuplicate(begin().run(order("second", "book")), "second");
-        assertThat(begin().run(FAILING)).isInstanceOf(Outcome.Unknown.class);
+        assertThat(begin().run(failing)).isInstanceOf(Outcome.Unknown.class);
     }
 
     @Test
     void failedBody_isNotReported_whileTheLogCannotTellOfAnEarlierCommit() {
         execute("ALTER TABLE coordkit_txn_log RENAME TO elsewhere");
 
-        assertThatThrownBy(() -> begin().run(FAILING))
+        assertThatThrownBy(() -> begin().run(failing))
                 .isInstanceOf(LogUnavailableException.class)
-                .hasSuppressedException(EMPTY_CART);
+                .hasSuppressedException(emptyCart);
     }
 }
