@@ -8,6 +8,7 @@ import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.background.Purge;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
+import io.coordkit.txn.core.internal.LogRules;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.sql.SQLException;
@@ -47,8 +48,8 @@ final class OnePhaseOutcomes {
         found.lack(VALUE)
                 .ifPresent(text -> LoggerFactory.getLogger(OnePhaseOutcomes.class)
                         .warn(
-                                "One-phase commits in database '{}' are stored without their value, so a retry returns the"
-                                        + " value of its own body. {}",
+                                "One-phase commits in database '{}' are stored without their value, so the retry of a"
+                                        + " commit with a value throws. {}",
                                 database.name(),
                                 text));
         return new OnePhaseOutcomes(found.table(), found.has(VALUE));
@@ -63,7 +64,8 @@ final class OnePhaseOutcomes {
     Optional<String> committedValue(Statements sql, String gid) throws SQLException {
         return sql.first(
                 row -> Objects.requireNonNullElse(row.getString(1), ""),
-                "SELECT " + (hasValue ? VALUE : "''") + " FROM " + table + " WHERE gid = ? AND committed = 1",
+                "SELECT " + (hasValue ? VALUE : "'" + LogRules.UNSTORED_VALUE + "'") + " FROM " + table
+                        + " WHERE gid = ? AND committed = 1",
                 gid);
     }
 

@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.fail;
 
+import io.coordkit.txn.AlreadyCommittedException;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ReusedGidException;
 import io.coordkit.txn.TwoPhase;
@@ -58,12 +59,12 @@ class RepeatedGidTest {
     }
 
     @Test
-    void outcomeTableWithoutTheColumnForValues_keepsWorking_untilItsScriptIsApplied() throws Exception {
+    void outcomeTableWithoutTheColumnForValues_failsOnlyRetries_untilItsScriptIsApplied() throws Exception {
         shop.coordinator(shop.source(), true).close();
         shop.execute("ALTER TABLE coordkit_xa_outcome DROP COLUMN run_value");
         try (TwoPhase before = shop.coordinator(shop.source(), true)) {
-            assertThat(List.of(order(before, "one", "a"), order(before, "one", "b")))
-                    .containsExactly("a", "b");
+            assertThat(order(before, "one", "a")).isEqualTo("a");
+            assertThatThrownBy(() -> order(before, "one", "b")).isInstanceOf(AlreadyCommittedException.class);
         }
 
         shop.execute("RUNSCRIPT FROM 'classpath:/io/coordkit/txn/twophase/tables/h2/R__coordkit_txn_twophase_003.sql'");

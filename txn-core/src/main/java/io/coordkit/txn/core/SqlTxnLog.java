@@ -128,7 +128,7 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
             Optional<String> lack = SqlLogAccess.lackOfValue(found);
             lack.ifPresent(text -> LoggerFactory.getLogger(SqlTxnLog.class)
                     .warn(
-                            "Transactions are logged without their {}, so a retry returns the value of its own body. {}",
+                            "Transactions are logged without their {}, so the retry of a commit with a value throws. {}",
                             hasFacts ? "value" : "kind, abort code, trace and value",
                             text));
             Dialect dialect = session.dialect();

@@ -2,6 +2,7 @@ package io.coordkit.txn.core;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.txn.core.internal.LogRules;
 import io.coordkit.txn.core.internal.files.LogFrame;
 import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnLog;
@@ -51,7 +52,7 @@ class H2MixedReleasesTest extends MixedReleasesContract {
 
         TxnLog log = SqlTxnLog.using(database());
         decide(log, "gid-1");
-        assertThat(log.facts("gid-1")).hasValue(TxnFacts.NONE);
+        assertThat(log.facts("gid-1")).hasValue(TxnFacts.NONE.withValue(LogRules.UNSTORED_VALUE));
         assertThat(log.facts("gid-unknown")).isEmpty();
         String coordinator = log.join("today", LONG).coordinator();
         assertThat(log.claim(coordinator, "tcc", any -> false, 10)).isEmpty();
@@ -64,7 +65,7 @@ class H2MixedReleasesTest extends MixedReleasesContract {
         decide(later, "gid-2");
         assertThat(later.facts("gid-2")).hasValue(FACTS);
         decide(log, "gid-3");
-        assertThat(log.facts("gid-3")).as("opened before").hasValue(TxnFacts.NONE);
+        assertThat(log.facts("gid-3")).as("opened before").hasValue(TxnFacts.NONE.withValue(LogRules.UNSTORED_VALUE));
         FirstRelease.assertHasTheCommit(later, "committed");
         FirstRelease.commit(database(), "after-the-migration");
         FirstRelease.assertHasTheCommit(later, "after-the-migration");

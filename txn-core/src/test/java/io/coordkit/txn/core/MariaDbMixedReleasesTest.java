@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.mysql.cj.jdbc.MysqlDataSource;
 import io.coordkit.testkit.Crowd;
 import io.coordkit.testkit.server.Servers;
+import io.coordkit.txn.core.internal.LogRules;
 import io.coordkit.txn.core.internal.sql.LeaseTable;
 import io.coordkit.txn.core.internal.sql.LogTable;
 import io.coordkit.txn.spi.TxnFacts;
@@ -40,7 +41,7 @@ class MariaDbMixedReleasesTest extends MixedReleasesContract {
             decide(early, "gid-1");
             reader.rollback();
         }
-        assertThat(early.facts("gid-1")).hasValue(TxnFacts.NONE);
+        assertThat(early.facts("gid-1")).hasValue(TxnFacts.NONE.withValue(LogRules.UNSTORED_VALUE));
         TxnLog later = SqlTxnLog.using(database);
         decide(later, "gid-2");
         assertThat(later.facts("gid-2")).hasValue(FACTS);
@@ -81,7 +82,7 @@ class MariaDbMixedReleasesTest extends MixedReleasesContract {
 
         TxnLog log = SqlTxnLog.using(limited);
         decide(log, "gid-1");
-        assertThat(log.facts("gid-1")).hasValue(TxnFacts.NONE);
+        assertThat(log.facts("gid-1")).hasValue(TxnFacts.NONE.withValue(LogRules.UNSTORED_VALUE));
         SqlTxnLog.using(database); // by an account that may
         TxnLog later = SqlTxnLog.using(limited);
         decide(later, "gid-2");

@@ -197,6 +197,9 @@ public final class CoordinatorEngine implements AutoCloseable {
     /** Returns the outcome of a run whose branches have not voted; see {@link EarlierCommit#answer}. */
     public <T> Outcome<T> answer(EarlierCommit commit, TxnStart start, Set<String> participants, RunValue<T> value) {
         Phase2Wait wait = new Phase2Wait(commit.gid(), start, runtime);
+        if (!commit.isFinished() && value.stored() == null) {
+            wait.forOtherRun();
+        }
         return commit.answer(value, participants, any -> !commit.branches().isEmpty(), wait, runtime);
     }
 

@@ -27,7 +27,7 @@ public record EarlierCommit(String gid, List<TxnBranch> branches, TxnFacts facts
                 entry.gid(), entry.branches(), facts, entry.state().isFinished());
     }
 
-    /** False if a release up to 8 has made the commit, or if the table lacks the column. */
+    /** False if a release up to 8 has made the commit, or if the table lacked the column then. */
     boolean hasValue() {
         return !facts.value().isEmpty();
     }

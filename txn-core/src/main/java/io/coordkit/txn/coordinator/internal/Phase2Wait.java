@@ -7,6 +7,7 @@ import io.coordkit.txn.TxnException;
 import io.coordkit.txn.internal.TxnCommands;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -66,6 +67,13 @@ final class Phase2Wait {
         } catch (ExecutionException e) {
             throw new IllegalStateException("the end of a second phase never fails", e);
         }
+    }
+
+    /** Gives the second phase of another run a moment to finish. Only the log shows its progress. */
+    void forOtherRun() {
+        forAllBranches(
+                CompletableFuture.completedFuture(false),
+                Objects.requireNonNullElse(began.terms().phase2Timeout(), MIN_WAIT));
     }
 
     /** Waits until every branch has answered its first attempt. Warns if that of a commit has failed or is late. */

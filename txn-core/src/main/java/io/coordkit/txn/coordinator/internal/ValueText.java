@@ -3,6 +3,7 @@ package io.coordkit.txn.coordinator.internal;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
 import io.coordkit.txn.AlreadyCommittedException;
+import io.coordkit.txn.core.internal.LogRules;
 import java.lang.reflect.Field;
 import java.lang.reflect.RecordComponent;
 import java.math.BigDecimal;
@@ -105,7 +106,9 @@ final class ValueText {
     static <T> T read(String gid, String text, RunValue<T> retry) {
         String stored = afterColon(text);
         T own = retry.ofBody();
-        if (stored.equals(NULL)) {
+        if (stored.equals(NULL)
+                || (text.equals(LogRules.UNSTORED_VALUE)
+                        && afterColon(retry.text()).equals(NULL))) {
             return null;
         }
         if (own != null && !stored.equals(OTHER) && stored.equals(afterColon(retry.text()))) {

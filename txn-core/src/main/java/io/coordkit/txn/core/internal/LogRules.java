@@ -13,6 +13,9 @@ public final class LogRules {
     /** The reason of the abort that is written if a commit comes after its deadline. */
     public static final String TOO_LATE = "the deadline had passed before the decision";
 
+    /** What a table without the column for {@link TxnFacts#value} reports for each entry. */
+    public static final String UNSTORED_VALUE = "unstored";
+
     private LogRules() {}
 
     /** Creates the entry for a proposal about an undecided transaction. */

@@ -36,11 +36,15 @@ class RetryTest {
 
     private final JdbcConnectionPool pool =
             JdbcConnectionPool.create("jdbc:h2:mem:" + UUID.randomUUID() + ";WRITE_DELAY=0", "", "");
-    private final Tcc tcc = TccCoordinator.builder()
-            .log(SqlTxnLog.using(pool))
-            .lease(MAX_WAIT)
-            .participant("stock", call -> CompletableFuture.completedFuture(new BranchReply.Done()))
-            .open();
+    private final Tcc tcc = open();
+
+    private Tcc open() {
+        return TccCoordinator.builder()
+                .log(SqlTxnLog.using(pool))
+                .lease(MAX_WAIT)
+                .participant("stock", call -> CompletableFuture.completedFuture(new BranchReply.Done()))
+                .open();
+    }
 
     @AfterEach
     void close() {
@@ -140,6 +144,19 @@ class RetryTest {
 
         assertDuplicate(begin().run(order("second", "book")), "second");
         assertThat(begin().run(failing)).isInstanceOf(Outcome.Unknown.class);
+    }
+
+    @Test
+    void logWithoutTheColumnForValues_failsOnlyARetryWithAValue() throws Exception {
+        begin().run(order("first", "book"));
+        execute("ALTER TABLE coordkit_txn_log DROP COLUMN run_value");
+
+        try (Tcc without = open()) {
+            assertThatThrownBy(() -> without.begin(GID).timeout(MAX_WAIT).run(order("second", "book")))
+                    .isInstanceOf(AlreadyCommittedException.class);
+            assertThat(without.begin(GID).timeout(MAX_WAIT).run(order(null, "book")))
+                    .isInstanceOf(Outcome.Committed.class);
+        }
     }
 
     @Test

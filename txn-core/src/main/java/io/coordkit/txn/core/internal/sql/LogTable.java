@@ -276,9 +276,10 @@ public final class LogTable {
         if (hasValue) {
             return sql.first(LogRow::factsWithValue, select(LogRow.FACTS + ", " + LogRow.VALUE), gid);
         }
-        return hasFacts
+        Optional<TxnFacts> others = hasFacts
                 ? sql.first(LogRow::facts, select(LogRow.FACTS), gid)
                 : sql.first(row -> TxnFacts.NONE, select("gid"), gid);
+        return others.map(facts -> facts.withValue(LogRules.UNSTORED_VALUE));
     }
 
     public List<TxnStatus> unfinished(Statements sql, int limit) throws SQLException {
