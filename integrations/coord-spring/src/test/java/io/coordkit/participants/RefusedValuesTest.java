@@ -112,6 +112,7 @@ class RefusedValuesTest {
                     .withConfiguration(AutoConfigurations.of(
                             Class.forName("io.coordkit.spring.SagaAutoConfiguration"),
                             Class.forName("io.coordkit.spring.OutboxAutoConfiguration")))
+                    .withPropertyValues("coordkit.require-server=false")
                     .withPropertyValues(
                             settings.entrySet().stream().map(Object::toString).toArray(String[]::new));
             if (key.startsWith("coordkit.participants.")) {

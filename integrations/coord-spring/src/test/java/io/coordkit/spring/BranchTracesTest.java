@@ -92,7 +92,8 @@ class BranchTracesTest {
                     .withBean("stock", ManagedChannel.class, () -> channel)
                     .withPropertyValues(
                             "coordkit.tcc.log=" + Servers.shared().h2().createDatabase("traces"),
-                            "coordkit.tcc.participants.stock=app:stock")
+                            "coordkit.tcc.participants.stock=app:stock",
+                            "coordkit.require-server=false")
                     .run(context -> context.getBean(Tcc.class)
                             .begin("traced")
                             .awaitPhase2(Duration.ofMinutes(1))
