@@ -118,6 +118,14 @@ public interface ApplicationFramework {
     default void afterCommit(Runnable action) {}
 
     /**
+     * Runs a wait after this thread's writing transaction has ended, and before the locks of that transaction are
+     * released. Without such a transaction, runs it at once. The wait does not throw.
+     */
+    default void afterEnd(Runnable wait) {
+        wait.run();
+    }
+
+    /**
      * Rejects the connection of this thread's transaction after its commit or rollback. Listeners can still use that
      * connection, but nothing commits their writes.
      *

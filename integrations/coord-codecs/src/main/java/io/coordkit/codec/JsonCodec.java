@@ -184,7 +184,8 @@ abstract class JsonCodec<T> implements Codec<T>, ExactReader<T>, StrictReader {
         Optional<String> renamed = renamedProperty(json, value);
         if (renamed.isPresent()) {
             throw unreadable("'" + renamed.get() + "' is missing beside an unknown property, and would be 0 or false."
-                    + " If it was renamed, add @JsonAlias. If it is optional, declare it as Long, Integer or Boolean");
+                    + " If it was renamed, add @JsonAlias. If it is optional, declare it as Long, Integer or Boolean,"
+                    + " without an initial value");
         }
         return value;
     }

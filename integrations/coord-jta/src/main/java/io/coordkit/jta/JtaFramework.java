@@ -126,6 +126,15 @@ final class JtaFramework implements ApplicationFramework {
         register(JtaListener.afterCommit(action));
     }
 
+    @Override
+    public void afterEnd(Runnable wait) {
+        if (caller().isPresent()) {
+            register(new JtaListener(() -> {}, () -> {}, wait));
+        } else {
+            wait.run();
+        }
+    }
+
     /** During Hibernate's last flush, it is too late. The pool then closes the connection, and a scan finds the row. */
     private void register(JtaListener listener) {
         try {

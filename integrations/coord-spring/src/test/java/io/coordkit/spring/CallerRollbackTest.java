@@ -18,6 +18,7 @@ import io.coordkit.txn.tcc.TccSteps;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -38,6 +39,8 @@ class CallerRollbackTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final ParticipantType<String, String> STOCK =
             ParticipantType.of("stock", Codec.text(), Codec.text());
+
+    private static final CompletableFuture<BranchReply> CONFIRMED = new CompletableFuture<>();
 
     private static AnnotationConfigApplicationContext context;
     private static JdbcTemplate sql;
@@ -62,6 +65,14 @@ class CallerRollbackTest {
         BranchEndpoint silent() {
             return call -> call.operation() == Operation.TRY
                     ? new CompletableFuture<>()
+                    : CompletableFuture.completedFuture(new BranchReply.Done());
+        }
+
+        /** Confirms as if it needed a row that the caller has locked. */
+        @Bean
+        BranchEndpoint blocked() {
+            return call -> call.operation() == Operation.CONFIRM
+                    ? CONFIRMED
                     : CompletableFuture.completedFuture(new BranchReply.Done());
         }
 
@@ -100,6 +111,7 @@ class CallerRollbackTest {
         TestPropertyValues.of(
                         "coordkit.tcc.log=app:database",
                         "coordkit.tcc.participants.stock=app:stock",
+                        "coordkit.tcc.participants.blocked=app:blocked",
                         "coordkit.tcc.participants.silent=app:silent")
                 .applyTo(context);
         context.register(Application.class, Methods.class, CoordkitAutoConfiguration.class);
@@ -125,6 +137,16 @@ class CallerRollbackTest {
 
     private static boolean isStored(String order) {
         return !sql.queryForList("SELECT * FROM orders WHERE name = ?", order).isEmpty();
+    }
+
+    @Test
+    void waitForConfirms_followsTheCallersTransaction() throws Exception {
+        methods.order("blocked", () -> {
+            run("blocked", tx -> tx.enlist(raw("blocked"), new byte[0])).orElseThrow();
+            return CONFIRMED.completeOnTimeout(new BranchReply.Done(), 300, TimeUnit.MILLISECONDS);
+        });
+
+        assertThat(CONFIRMED).isCompleted();
     }
 
     @Test

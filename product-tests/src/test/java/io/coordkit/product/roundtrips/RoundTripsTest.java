@@ -31,7 +31,11 @@ class RoundTripsTest {
             new Row("signal, until its saga has ended", 5, 6, UsualCalls::signal),
             new Row("transaction with a message with a key, until deleted", 6, 9, UsualCalls::messageWithKey),
             new Row("the same without a key", 5, 8, UsualCalls::messageWithoutKey),
-            new Row("a message and a signal for others, on the caller's connection", 5, 6, UsualCalls::forOtherProcesses),
+            new Row(
+                    "a message and a signal for others, on the caller's connection",
+                    5,
+                    6,
+                    UsualCalls::forOtherProcesses),
             new Row("two-phase commit, two databases, until committed", 7, 13, UsualCalls::twoPhase),
             new Row("the same with lazy-begin", 5, 13, UsualCalls::twoPhaseWithLazyBegin),
             new Row("free lock, acquire and release", 2, 2, UsualCalls::freeLock));

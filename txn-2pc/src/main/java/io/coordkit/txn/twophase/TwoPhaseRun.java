@@ -154,7 +154,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
                 end.cancel();
                 return earlierOutcome(tx, failure, stored);
             }
-            RunValue<T> returned = RunValue.returned(value, stored, tx.requests());
+            RunValue<T> returned = RunValue.returned(value, withWork != null, stored, tx.requests());
             return handOver(tx, withWork, returned.text()).decide(returned);
         } finally {
             if (!tx.awaitsXaEnd()) {

@@ -43,6 +43,9 @@ public abstract class CoordinatedService implements TxnService {
         Optional<TxnStatus> decided = outcome(gid);
         if (decided.isPresent() && decided.get().state().isCommit()) {
             coordinator.requireSameKind(gid);
+            if (!decided.get().state().isFinished()) {
+                coordinator.awaitEarlierRun(gid);
+            }
         }
         return decided;
     }

@@ -16,7 +16,7 @@ import org.slf4j.LoggerFactory;
 final class CallerRollbacks {
     private static final Logger log = LoggerFactory.getLogger(TccCoordinator.class);
 
-    private final Optional<ApplicationFramework> framework;
+    private final ApplicationFramework framework;
     /** An unknown outcome of these runs decides nothing yet, because {@code runOnce} may still find the commit. */
     private final Set<Awaited> awaited = ConcurrentHashMap.newKeySet();
 
@@ -26,12 +26,17 @@ final class CallerRollbacks {
         Outcome<T> run() throws InterruptedException;
     }
 
-    CallerRollbacks(Optional<ApplicationFramework> framework) {
+    CallerRollbacks(ApplicationFramework framework) {
         this.framework = framework;
     }
 
+    /** A confirm may need a row that the caller has locked. A wait for it could then make the caller time out. */
+    void afterCaller(Runnable wait) {
+        framework.afterEnd(wait);
+    }
+
     <T> Outcome<T> aroundRun(String gid, Call<T> call) throws InterruptedException {
-        Optional<Caller> caller = framework.flatMap(ApplicationFramework::caller);
+        Optional<Caller> caller = framework.caller();
         if (caller.isEmpty()) {
             return call.run();
         }
@@ -43,7 +48,7 @@ final class CallerRollbacks {
     }
 
     Outcome<Void> aroundRunOnce(String gid, Call<Void> call) throws InterruptedException {
-        Optional<Caller> caller = framework.flatMap(ApplicationFramework::caller);
+        Optional<Caller> caller = framework.caller();
         if (caller.isEmpty()) {
             return call.run();
         }

@@ -128,7 +128,9 @@ public final class TccCoordinator extends CoordinatedService implements Tcc {
          * @throws io.coordkit.txn.TxnException if the log cannot be read
          */
         public Tcc open() {
-            return new TccCoordinator(startEngine(identity -> Map.of()), new CallerRollbacks(framework));
+            return new TccCoordinator(
+                    startEngine(identity -> Map.of()),
+                    new CallerRollbacks(framework.orElseGet(ApplicationFramework::onClassPath)));
         }
     }
 }

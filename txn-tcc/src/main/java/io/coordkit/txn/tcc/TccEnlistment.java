@@ -142,8 +142,9 @@ final class TccEnlistment implements TccTransaction {
     }
 
     /** Decides the transaction after its body has returned. */
-    <T> Outcome<T> end(T ofBody, @Nullable Callable<T> stored, DecisionWriter<T> writer) throws InterruptedException {
-        RunValue<T> value = RunValue.returned(ofBody, stored, requests());
+    <T> Outcome<T> end(T ofBody, boolean hasWork, @Nullable Callable<T> stored, DecisionWriter<T> writer)
+            throws InterruptedException {
+        RunValue<T> value = RunValue.returned(ofBody, hasWork, stored, requests());
         return run == null
                 ? coordinator
                         .begin(gid(), coordinator.start(terms), branches.end(), writer)

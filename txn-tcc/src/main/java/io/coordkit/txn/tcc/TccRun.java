@@ -29,7 +29,7 @@ final class TccRun implements TccCall {
         this.coordinator = coordinator;
         this.current = current;
         this.callers = callers;
-        this.terms = coordinator.configured(TxnTerms.DEFAULTS);
+        this.terms = coordinator.configured(TxnTerms.DEFAULTS.withDefaultWait(callers::afterCaller));
     }
 
     @Override
@@ -70,7 +70,7 @@ final class TccRun implements TccCall {
         TccEnlistment outer = current.get();
         if (outer == null) {
             DecisionWriter<T> writer = work == null ? coordinator.writerInLog() : coordinator.writerWith(work);
-            return callers.aroundRun(gid, () -> begin(body, writer, stored));
+            return callers.aroundRun(gid, () -> begin(body, writer, work != null, stored));
         }
         if (work != null) {
             throw new IllegalStateException("Transaction '" + gid + "' cannot commit with work of its own inside the"
@@ -88,7 +88,8 @@ final class TccRun implements TccCall {
         }
     }
 
-    private <T> Outcome<T> begin(TccBody<T> body, DecisionWriter<T> writer, @Nullable Callable<T> stored)
+    private <T> Outcome<T> begin(
+            TccBody<T> body, DecisionWriter<T> writer, boolean hasWork, @Nullable Callable<T> stored)
             throws InterruptedException {
         coordinator.requireReady();
         coordinator.warnIfInsideStep(gid);
@@ -103,7 +104,7 @@ final class TccRun implements TccCall {
             }
             return outcome.get();
         }
-        return transaction.end(value, stored, writer);
+        return transaction.end(value, hasWork, stored, writer);
     }
 
     private <T> T runBody(TccBody<T> body, TccEnlistment transaction) {

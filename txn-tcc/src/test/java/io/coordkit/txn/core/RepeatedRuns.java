@@ -3,9 +3,11 @@ package io.coordkit.txn.core;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.testkit.Patiently;
+import io.coordkit.txn.AlreadyCommittedException;
 import io.coordkit.txn.LogUnavailableException;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
+import io.coordkit.txn.ReusedGidException;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TccTransaction;
 import io.coordkit.txn.core.CrashPoint.Moment;
@@ -241,7 +243,12 @@ final class RepeatedRuns implements AutoCloseable {
                     .cause()
                     .satisfiesAnyOf(
                             cause -> assertThat(cause).hasMessageStartingWith("The process is dead"),
-                            cause -> assertThat(cause).isInstanceOf(LogUnavailableException.class));
+                            cause -> assertThat(cause).isInstanceOf(LogUnavailableException.class),
+                            cause -> {
+                                assertThat(cause)
+                                        .isInstanceOfAny(ReusedGidException.class, AlreadyCommittedException.class);
+                                assertThat(commit(run.log())).isPresent();
+                            });
             return Optional.empty();
         }
     }

@@ -187,6 +187,13 @@ public final class CoordinatorEngine implements AutoCloseable {
                 .map(entry -> EarlierCommit.read(runtime, entry));
     }
 
+    /** Gives the second phase of an earlier run a moment to finish, unless the settings turn that wait off. */
+    public void awaitEarlierRun(String gid) {
+        TxnTerms terms = configured(TxnTerms.DEFAULTS);
+        TxnStart now = new TxnStart(terms, runtime.nanoTime(), runtime.deadline(terms.timeout()));
+        new Phase2Wait(gid, now, runtime).forOtherRun();
+    }
+
     /** Rejects a gid that another kind of transaction has committed. */
     public void requireSameKind(String gid) {
         runtime.threads()

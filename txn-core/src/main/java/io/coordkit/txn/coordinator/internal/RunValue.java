@@ -16,9 +16,14 @@ public record RunValue<T>(
         @Nullable Throwable failure,
         @Nullable Callable<T> stored,
         RunRequests requests) {
-    /** For a run whose body has returned. */
-    public static <T> RunValue<T> returned(T value, @Nullable Callable<T> stored, RunRequests requests) {
-        return new RunValue<>(value, ValueText.of(value), null, stored, requests);
+    /**
+     * For a run whose body has returned.
+     *
+     * @param hasWork whether local work gets the value, and so may still change it
+     */
+    public static <T> RunValue<T> returned(
+            T value, boolean hasWork, @Nullable Callable<T> stored, RunRequests requests) {
+        return new RunValue<>(value, ValueText.of(value, hasWork), null, stored, requests);
     }
 
     /** For a run whose body has failed. */

@@ -8,6 +8,7 @@ import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.AlreadyCommittedException;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.TxnState;
 import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.spi.TransactionalLog.WorkFailedException;
@@ -227,7 +228,14 @@ final class TransactionRunner {
         StartedPhase phase = phases.start(entry, facts.traceparent(), proposal, began.nanos());
         Duration chosen = began.terms().phase2Timeout();
         if (chosen == null) {
-            wait.forFirstAttempts(phase, entry.state().isCommit(), invisibleCommits);
+            boolean isElsewhere =
+                    entry.state() == TxnState.COMMITTING && !entry.coordinator().equals(proposal.coordinator());
+            began.terms().defaultWait().execute(() -> {
+                if (isElsewhere) {
+                    wait.forOtherRun();
+                }
+                wait.forFirstAttempts(phase, entry.state().isCommit(), invisibleCommits);
+            });
         } else if (!chosen.isZero()) {
             wait.forAllBranches(phase.end(), chosen);
         }

@@ -72,15 +72,19 @@ final class ValueText {
 
     private ValueText() {}
 
-    /** Returns the text for a new run whose body has returned this value. */
-    static String of(@Nullable Object value) {
-        return HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong()) + ":" + withoutRun(value);
+    /**
+     * Returns the text for a new run whose body has returned this value.
+     *
+     * @param mayChange whether code gets the value before the commit. Only the JDK's immutable lists have a digest then
+     */
+    static String of(@Nullable Object value, boolean mayChange) {
+        return HexFormat.of().toHexDigits(ThreadLocalRandom.current().nextLong()) + ":" + withoutRun(value, mayChange);
     }
 
-    private static String withoutRun(@Nullable Object value) {
+    private static String withoutRun(@Nullable Object value, boolean mayChange) {
         return value == null
                 ? NULL
-                : plain(value).flatMap(plain -> print(plain, value)).orElseGet(() -> digest(value));
+                : plain(value).flatMap(plain -> print(plain, value)).orElseGet(() -> digest(value, mayChange));
     }
 
     private static Optional<Plain> plain(Object value) {
@@ -139,17 +143,17 @@ final class ValueText {
         }
     }
 
-    private static String digest(Object value) {
+    private static String digest(Object value, boolean mayChange) {
         try {
             MessageDigest hash = MessageDigest.getInstance("SHA-256");
-            return add(hash, value, 0) ? "digest:" + HexFormat.of().formatHex(hash.digest()) : OTHER;
+            return add(hash, value, mayChange, 0) ? "digest:" + HexFormat.of().formatHex(hash.digest()) : OTHER;
         } catch (NoSuchAlgorithmException | ReflectiveOperationException | RuntimeException e) {
             return OTHER; // a record of a closed module, or a list that cannot be read now, must not fail the commit
         }
     }
 
     /** Returns false if a part of the value cannot be compared. */
-    private static boolean add(MessageDigest hash, @Nullable Object value, int depth)
+    private static boolean add(MessageDigest hash, @Nullable Object value, boolean mayChange, int depth)
             throws ReflectiveOperationException {
         if (value == null) {
             addTexts(hash, "null");
@@ -163,14 +167,18 @@ final class ValueText {
                 Field field = value.getClass().getDeclaredField(component.getName());
                 field.setAccessible(true);
                 addTexts(hash, component.getName());
-                if (!add(hash, field.get(value), depth + 1)) {
+                if (!add(hash, field.get(value), mayChange, depth + 1)) {
                     return false;
                 }
             }
         } else if (value instanceof List<?> list) {
+            if (mayChange
+                    && list.getClass().getNestHost() != List.of().getClass().getNestHost()) {
+                return false;
+            }
             addTexts(hash, "list", Integer.toString(list.size()));
             for (Object element : list) {
-                if (!add(hash, element, depth + 1)) {
+                if (!add(hash, element, mayChange, depth + 1)) {
                     return false;
                 }
             }

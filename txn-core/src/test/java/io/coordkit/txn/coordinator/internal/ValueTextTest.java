@@ -54,12 +54,12 @@ class ValueTextTest {
     @ParameterizedTest
     @MethodSource("stored")
     void plainValue_isStoredWithItsType(@Nullable Object value, String text) {
-        assertThat(ValueText.of(value)).matches("[0-9a-f]{16}:.*").endsWith(":" + text);
+        assertThat(ValueText.of(value, false)).matches("[0-9a-f]{16}:.*").endsWith(":" + text);
         assertThat(ValueText.read("gid", "0123456789abcdef:" + text, FAILED)).isEqualTo(value);
     }
 
     private static Object retry(Object first, Object own) {
-        return ValueText.read("gid", ValueText.of(first), RunValue.returned(own, null, NONE));
+        return ValueText.read("gid", ValueText.of(first, false), RunValue.returned(own, false, null, NONE));
     }
 
     private static void assertNoValue(Object first, Object own) {
@@ -71,7 +71,7 @@ class ValueTextTest {
     @Test
     void text_isStoredUpTo1KiB_andOtherwiseCompared() {
         String longest = "\u00fc".repeat(512);
-        assertThat(ValueText.of(longest).length()).isLessThanOrEqualTo(TxnFacts.MAX_VALUE);
+        assertThat(ValueText.of(longest, false).length()).isLessThanOrEqualTo(TxnFacts.MAX_VALUE);
         assertThat(retry(longest, "other")).isEqualTo(longest);
         assertThat(retry(longest + "a", longest + "a")).isEqualTo(longest + "a");
         assertNoValue(longest + "a", longest + "b");
@@ -81,7 +81,7 @@ class ValueTextTest {
     @Test
     void recordsEnumsAndLists_areComparedByTheirDigest() {
         List<Object> own = List.of(new Order(17, null), DayOfWeek.MONDAY, "a");
-        assertThat(ValueText.of(own))
+        assertThat(ValueText.of(own, false))
                 .endsWith(":digest:f8d5700866716f5c47f971b2715c0672a5ca18ce86f6aaa87e8f9951e4c31347");
         assertThat(retry(new ArrayList<>(own), own)).isSameAs(own);
         assertNoValue(new Order(17, null), new Order(18, null));

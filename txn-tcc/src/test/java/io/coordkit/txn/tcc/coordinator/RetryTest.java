@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.txn.AlreadyCommittedException;
 import io.coordkit.txn.Codec;
+import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.LogUnavailableException;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
@@ -12,13 +13,18 @@ import io.coordkit.txn.ReusedGidException;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.Tcc.TccBody;
 import io.coordkit.txn.Tcc.TccCall;
+import io.coordkit.txn.TccTransaction;
+import io.coordkit.txn.TxnService;
 import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.tcc.TccCoordinator;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.h2.jdbcx.JdbcConnectionPool;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.AfterEach;
@@ -61,6 +67,12 @@ class RetryTest {
             List.of(requests).forEach(request -> tx.enlist(STOCK, request));
             return value;
         };
+    }
+
+    @SuppressWarnings("NullAway") // null is the only value of Void
+    private static Void withoutValue(TccTransaction tx) {
+        tx.enlist(STOCK, "book");
+        return null;
     }
 
     private static void assertDuplicate(Outcome<?> outcome, Object value) {
@@ -147,6 +159,47 @@ class RetryTest {
     }
 
     @Test
+    void listThatLocalWorkCanChange_isNotReturnedByARetry() throws Exception {
+        LocalWork<List<Integer>> addKey = (connection, keys) -> keys.add(1);
+        begin().run(tx -> new ArrayList<>(), addKey);
+        tcc.begin("fixed").timeout(MAX_WAIT).run(tx -> List.of(1), (connection, keys) -> {});
+
+        assertThatThrownBy(() -> begin().run(tx -> new ArrayList<>(), addKey))
+                .isInstanceOf(AlreadyCommittedException.class);
+        assertThat(tcc.begin("fixed")
+                        .timeout(MAX_WAIT)
+                        .run(tx -> List.of(1), (connection, keys) -> {})
+                        .orElseThrow())
+                .containsExactly(1);
+    }
+
+    @Test
+    void duplicates_waitForTheConfirmOfTheFirstRun() throws Exception {
+        for (boolean once : List.of(false, true)) {
+            String gid = "slow-" + once;
+            CompletableFuture<BranchReply> confirm = new CompletableFuture<>();
+            try (Tcc first = TccCoordinator.builder()
+                    .log(SqlTxnLog.using(pool))
+                    .lease(MAX_WAIT)
+                    .participant(
+                            "stock",
+                            call -> call.operation() == Operation.CONFIRM
+                                    ? confirm
+                                    : CompletableFuture.completedFuture(new BranchReply.Done()))
+                    .open()) {
+                first.begin(gid).timeout(MAX_WAIT).awaitPhase2(Duration.ZERO).run(order("first", "book"));
+                TxnService.Run again = () -> tcc.begin(gid).timeout(MAX_WAIT).run(order("first", "book"));
+                var unused = confirm.completeOnTimeout(new BranchReply.Done(), 200, TimeUnit.MILLISECONDS);
+
+                assertThat(once ? tcc.runOnce(gid, MAX_WAIT, again) : again.run())
+                        .isInstanceOf(Outcome.Committed.class);
+
+                assertThat(confirm).isDone();
+            }
+        }
+    }
+
+    @Test
     void logWithoutTheColumnForValues_failsOnlyARetryWithAValue() throws Exception {
         begin().run(order("first", "book"));
         execute("ALTER TABLE coordkit_txn_log DROP COLUMN run_value");
@@ -154,7 +207,7 @@ class RetryTest {
         try (Tcc without = open()) {
             assertThatThrownBy(() -> without.begin(GID).timeout(MAX_WAIT).run(order("second", "book")))
                     .isInstanceOf(AlreadyCommittedException.class);
-            assertThat(without.begin(GID).timeout(MAX_WAIT).run(order(null, "book")))
+            assertThat(without.begin(GID).timeout(MAX_WAIT).run(RetryTest::withoutValue))
                     .isInstanceOf(Outcome.Committed.class);
         }
     }

@@ -17,6 +17,32 @@ public final class CallerTransaction {
                 && TransactionSynchronizationManager.isSynchronizationActive();
     }
 
+    /** See {@link io.coordkit.internal.framework.ApplicationFramework#afterEnd}. */
+    static void afterEnd(Runnable wait) {
+        if (!isOpen() || TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+            wait.run();
+            return;
+        }
+        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public int getOrder() {
+                return HIGHEST_PRECEDENCE;
+            }
+
+            @Override
+            public void afterCommit() { // before the application's listeners, which may read the effects
+                wait.run();
+            }
+
+            @Override
+            public void afterCompletion(int status) {
+                if (status != STATUS_COMMITTED) {
+                    wait.run();
+                }
+            }
+        });
+    }
+
     /**
      * Releases a lock when the transaction of the current thread has ended, or at once if there is none. If the check
      * before the commit throws an exception, the transaction is rolled back.

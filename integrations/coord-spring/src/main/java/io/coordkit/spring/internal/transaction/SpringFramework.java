@@ -103,6 +103,15 @@ public class SpringFramework implements ApplicationFramework {
     }
 
     @Override
+    public void afterEnd(Runnable wait) {
+        if (hasJdbc) {
+            CallerTransaction.afterEnd(wait);
+        } else {
+            wait.run();
+        }
+    }
+
+    @Override
     public void requireNotEnded(DataSource source, Connection connection) {
         if (hasJdbc) {
             OpenTransaction.requireNotEnded(source, connection);
