@@ -35,8 +35,8 @@ import org.junit.jupiter.api.extension.ExtendWith;
  * </ul>
  *
  * <p>Rules T35 and T37 are skipped unless the business code calls {@link #mustCommitEarly}. Rule T36 is skipped unless
- * the test overrides {@link #lock}, and T95 unless it overrides {@link #openLockingParticipant}. A skipped rule is
- * reported with the reason. The rules for single calls and for results are in superclasses.
+ * the test overrides {@link #lock}. A skipped rule is reported with the reason. T95 applies only with
+ * {@link #takesLocks}. The rules for single calls and for results are in superclasses.
  */
 @Tag("contract")
 @ExtendWith(Conformance.class)
@@ -167,6 +167,10 @@ public abstract class ParticipantContract extends ResultRules {
 
     @Test
     final void T95_confirmsAndCancelsWaitForTheLockOfTheirTry_unlessNothingIsReserved() throws Exception {
+        if (!takesLocks()) {
+            Conformance.notPromised(getClass(), "locking", "T95");
+            return;
+        }
         useLockingParticipant();
         List<String> ended = List.of("confirmed", "cancelled", "swept");
         for (String branch : ended) {

@@ -121,6 +121,11 @@ abstract class ParticipantFixture {
         return abort("this test cannot lock a branch");
     }
 
+    /** Override this together with {@link #openLockingParticipant} and {@link #holdLockOfSteps}. */
+    protected boolean takesLocks() {
+        return false;
+    }
+
     /**
      * As {@link #openParticipant}, but all steps need one distributed lock, as with {@code locking}. A try waits for it
      * for a minute.

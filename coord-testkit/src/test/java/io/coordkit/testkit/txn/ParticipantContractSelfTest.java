@@ -48,6 +48,11 @@ class ParticipantContractSelfTest {
         }
 
         @Override
+        protected boolean takesLocks() {
+            return true;
+        }
+
+        @Override
         protected BranchEndpoint openLockingParticipant(InquiryEndpoint inquiries) {
             return openParticipant(inquiries);
         }

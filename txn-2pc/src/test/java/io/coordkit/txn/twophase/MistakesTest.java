@@ -301,7 +301,7 @@ public class MistakesTest {
             mistake(
                     "returns before its databases have committed",
                     "X61",
-                    in("coordinator.internal.Phase2Wait", named("forDatabases"), StubMethod.INSTANCE)),
+                    in("coordinator.internal.Phase2Wait", named("forFirstAttempts"), StubMethod.INSTANCE)),
             mistake(
                     "loads a stored value before its commit is visible",
                     "X62",

@@ -84,6 +84,11 @@ abstract class SqlServerGuardContract extends ParticipantContract {
     }
 
     @Override
+    protected boolean takesLocks() {
+        return true;
+    }
+
+    @Override
     protected BranchEndpoint openLockingParticipant(InquiryEndpoint inquiries) {
         return business.withResults(pool, this::nextResult, this::receivedResult)
                 .locking(locks, Duration.ofMinutes(1), payload -> List.of("stock"))
