@@ -318,8 +318,10 @@ final class ToyCoordinator implements Tcc {
                 gid, proposed, transaction.deadline(), transaction.coordinator(), transaction.branches());
         TxnFacts facts = ToyValues.facts(value);
         TxnRecord standing;
+        Optional<TxnFacts> stored;
         try {
             standing = log.decide(proposal, facts);
+            stored = log.facts(gid); // before the second phase, in which a test may kill the process
         } catch (TxnException e) {
             settle(proposal.aborting("settled"));
             if (interrupted && fault == T51_TAKES_THE_UNKNOWN_FOR_ABORTED) {
@@ -347,7 +349,7 @@ final class ToyCoordinator implements Tcc {
                 throw new ReusedGidException(gid, "other work has committed " + gid, null);
             }
             committed.incrementAndGet();
-            boolean isDuplicate = !log.facts(gid).equals(Optional.of(facts));
+            boolean isDuplicate = !stored.equals(Optional.of(facts));
             T first = isDuplicate && fault != CoordinatorFault.T41_RETURNS_THE_VALUE_OF_THE_RETRY
                     ? ToyValues.stored(log, gid)
                     : value;
