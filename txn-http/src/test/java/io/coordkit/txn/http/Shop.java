@@ -101,6 +101,7 @@ final class Shop implements AutoCloseable {
                         more)
                 .forEach(some ->
                         some.forEach((key, value) -> properties.setProperty("coordkit.tcc." + key, "" + value)));
+        properties.setProperty("coordkit.require-server", "false"); // the tests start their own
         return Coordkit.open(CoordkitConfig.fromProperties(properties));
     }
 
