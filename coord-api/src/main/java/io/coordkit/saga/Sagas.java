@@ -82,8 +82,8 @@ public interface Sagas extends AutoCloseable {
      * signal all wait until it ends. A step that is running does not wait.
      *
      * <p>On MySQL and MariaDB, Coordkit reads the saga on a second connection, so that it does not start your
-     * transaction's snapshot. If the pool is exhausted and has no reserved connection, it locks the saga's row instead.
-     * A running step then waits too.
+     * transaction's snapshot. If the pool has no reserved connection, and stays exhausted for half a second, it locks
+     * the saga's row instead. A running step then waits too.
      *
      * @param transaction a connection to the database of the sagas, without auto-commit
      * @throws IllegalArgumentException as {@link #signal(String, SagaSignal, Object)}

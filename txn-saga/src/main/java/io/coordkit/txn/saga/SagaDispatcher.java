@@ -49,8 +49,11 @@ final class SagaDispatcher {
     private final Duration interval;
     private final BackgroundLoop loop;
 
-    /** The runs that were handed to a pool, and are not claimed yet. */
-    private final Set<String> handedOver = ConcurrentHashMap.newKeySet();
+    /** A claim of an earlier epoch fails, so it must not stand in for a later one. */
+    private record Claim(String run, long epoch) {}
+
+    /** The claims that were handed to a pool, and are not made yet. */
+    private final Set<Claim> handedOver = ConcurrentHashMap.newKeySet();
 
     /** Before this time, the loop looks only for signals. */
     private final AtomicLong nextScan = new AtomicLong(System.nanoTime());
@@ -243,7 +246,8 @@ final class SagaDispatcher {
 
     private void handOver(SagaQueues.Candidate saga, boolean hasOwnerDied) {
         RegisteredDefinition<?> definition = definitionOf(saga);
-        if (definition == null || handedOver.contains(saga.run())) {
+        Claim wanted = new Claim(saga.run(), saga.epoch());
+        if (definition == null || handedOver.contains(wanted)) {
             return;
         }
         StepPool pool = definition.pools().get(saga.stepNo());
@@ -251,13 +255,13 @@ final class SagaDispatcher {
             pool.callWhenFree();
             return;
         }
-        handedOver.add(saga.run());
+        handedOver.add(wanted);
         SagaTask task = new SagaTask(engine, definition, saga.run(), pool);
         task.start(() -> {
             try {
                 return engine.isRunning() ? claim(saga, definition, task, hasOwnerDied) : Optional.empty();
             } finally {
-                handedOver.remove(saga.run());
+                handedOver.remove(wanted);
             }
         });
     }

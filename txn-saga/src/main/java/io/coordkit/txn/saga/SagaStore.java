@@ -38,6 +38,11 @@ record SagaStore(
         Hints hints) {
     static final String DATABASE = "The database of the sagas";
 
+    /** A pool that stays exhausted for this long is probably held by callers. A shorter time only means that it is busy. */
+    private static final Duration MAX_EXHAUSTION = Duration.ofMillis(500);
+
+    private static final Backoff WHILE_EXHAUSTED = Backoff.forContention(Duration.ofMillis(1), Duration.ofMillis(10));
+
     private static final SqlRetryPolicy AFTER_CONTENTION = SqlRetryPolicy.afterContention(Duration.ofSeconds(5));
     private static final Duration MAX_CHANGE = Duration.ofSeconds(30);
     private static final Backoff WHILE_LOCKED = Backoff.forContention(Duration.ofMillis(2), Duration.ofMillis(200));
@@ -112,8 +117,15 @@ record SagaStore(
 
     /** Reads on a second connection, while the caller holds one. Empty if callers hold them all, or after a failure. */
     <T> Optional<T> besideCaller(SqlExecutor.Work<T> read) {
+        long began = System.nanoTime();
+        for (int attempt = 1; !executor.isIndependent() && executor.isPoolExhausted(); attempt++) {
+            if (System.nanoTime() - began > MAX_EXHAUSTION.toNanos()) {
+                return Optional.empty();
+            }
+            WHILE_EXHAUSTED.pause(attempt);
+        }
         try {
-            return executor.isIndependent() || !executor.isPoolExhausted() ? Optional.of(call(read)) : Optional.empty();
+            return Optional.of(call(read));
         } catch (BackendUnreachableException e) {
             return Optional.empty();
         }
