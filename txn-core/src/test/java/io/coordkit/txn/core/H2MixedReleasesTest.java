@@ -63,7 +63,9 @@ class H2MixedReleasesTest extends MixedReleasesContract {
                         + " abort_code VARCHAR(24), abort_participant VARCHAR(64), traceparent VARCHAR(55))"));
         TxnLog later = SqlTxnLog.using(database());
         decide(later, "gid-2");
-        assertThat(later.facts("gid-2")).hasValue(FACTS);
+        assertThat(later.facts("gid-2"))
+                .as("the column of the value is still missing")
+                .hasValue(FACTS.withValue(LogRules.UNSTORED_VALUE));
         decide(log, "gid-3");
         assertThat(log.facts("gid-3")).as("opened before").hasValue(TxnFacts.NONE.withValue(LogRules.UNSTORED_VALUE));
         FirstRelease.assertHasTheCommit(later, "committed");
