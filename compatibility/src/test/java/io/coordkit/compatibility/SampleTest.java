@@ -33,9 +33,10 @@ class SampleTest {
     @TempDir
     private Path directory;
 
+    /** Each folder takes three JVMs. Other tests open the library's formats of the releases in between. */
     private static Stream<Arguments> folders() {
-        return Released.ALL.stream()
-                .flatMap(release -> Stream.of("tcc", "2pc").map(kind -> Arguments.of(release, kind)));
+        List<Integer> releases = TestSize.isFull() ? Released.ALL : List.of(1, Released.LAST);
+        return releases.stream().flatMap(release -> Stream.of("tcc", "2pc").map(kind -> Arguments.of(release, kind)));
     }
 
     /** The sample had not reached the last orders of its file. */
