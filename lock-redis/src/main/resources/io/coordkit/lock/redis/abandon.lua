@@ -12,6 +12,9 @@ local refusal
 -- a replica. So after the first waiter without a listener, the lock is not given to others, and they are only woken.
 -- Returns true if the lock was given.
 local function pass_on(lock, queue, arrivals, gives)
+  if redis.pcall('PTTL', queue) == -2 then -- usually nobody waits, and take_first needs two commands to find that out
+    return false
+  end
   local turn = 1
   while turn <= tonumber(ARGV[2]) do
     -- A Redis without free memory refuses SET and ZADD only as the first write of a script. So this one comes first.
@@ -54,9 +57,7 @@ for i = 1, (#KEYS - 1) / 3 do
   local candidate, may_queue, knew = ARGV[3 * i], ARGV[3 * i + 1], ARGV[3 * i + 2]
   released[i] = 0
   local held = redis.call('GET', lock)
-  local revoked = held and string.sub(held, 1, 1) == '!'
-  local from = revoked and 2 or 1
-  if held and string.sub(held, from, string.len(candidate) + from) == candidate .. ' ' then
+  if held and string.match(held, '^!?(%S+) ') == candidate then
     released[i] = 1
   end
   if may_queue == '1' then
