@@ -1,6 +1,7 @@
 package io.coordkit.benchmarks;
 
 import io.coordkit.lock.redis.RedisLocks;
+import io.coordkit.redis.internal.ArrivalOrder;
 import io.coordkit.redis.internal.RedisScript;
 import io.lettuce.core.RedisClient;
 import io.lettuce.core.ScriptOutputType;
@@ -13,25 +14,31 @@ import java.util.concurrent.atomic.AtomicLong;
 /** Runs the two scripts of a lock on Redis through Lettuce: the request and the release. Thread-safe. */
 final class BareScripts implements AutoCloseable {
     private static final String TTL = "30000";
+    private static final String MARKER = "ck:{term}:h";
 
     private final RedisClient client;
     private final StatefulRedisConnection<String, String> connection;
     private final String request;
     private final String release;
+    private final String term;
     private final String me = "bare." + UUID.randomUUID();
     private final AtomicLong requests = new AtomicLong();
 
     BareScripts(String uri) {
         client = RedisClient.create(uri);
         connection = client.connect();
-        request = connection
+        request = load("request");
+        release = load("abandon");
+        List<Object> current =
+                connection.sync().evalsha(load("term-read"), ScriptOutputType.MULTI, new String[] {MARKER}, "");
+        term = (String) current.get(0);
+    }
+
+    private String load(String name) {
+        RedisScript script = RedisScript.load(RedisLocks.class, "term", "next-grant", name);
+        return connection
                 .sync()
-                .scriptLoad(RedisScript.load(RedisLocks.class, "next-grant", "request")
-                        .text());
-        release = connection
-                .sync()
-                .scriptLoad(RedisScript.load(RedisLocks.class, "next-grant", "abandon")
-                        .text());
+                .scriptLoad(ArrivalOrder.FUNCTIONS.followedBy(script).text());
     }
 
     /** Acquires a free lock and releases it, and waits for both answers. */
@@ -40,11 +47,14 @@ final class BareScripts implements AutoCloseable {
         String bucket = "ck:{" + (name.hashCode() & 0xff) + "}:";
         String lock = bucket + "l:bare:" + name;
         String queue = bucket + "q:bare:" + name;
-        List<Object> granted = run(request, List.of(lock, bucket + "h", queue), id, TTL, "0", "1");
+        String arrivals = bucket + "a:bare:" + name;
+        List<Object> granted =
+                run(request, List.of(lock, bucket + "h", queue, arrivals, MARKER), id, TTL, "0", TTL, term);
         if (!granted.get(0).equals(1L)) {
             throw new IllegalStateException("The lock " + name + " was not free: " + granted);
         }
-        List<Object> released = run(release, List.of(lock, queue, bucket + "h"), "ck:w:", "1000", id, "1", "1");
+        List<Object> released =
+                run(release, List.of(lock, queue, arrivals, bucket + "h", MARKER), "ck:w:", "1000", id, "0", "1", term);
         if (!released.get(0).equals(1L)) {
             throw new IllegalStateException("The lock " + name + " was lost: " + released);
         }
