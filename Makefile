@@ -1,4 +1,4 @@
-# Needs JDK 17 or later, git and a network. Everything else is downloaded.
+# Needs JDK 25 or later, git and a network. Everything else is downloaded.
 MVN := ./mvnw -B
 
 .PHONY: help demo compose-demo check lint test test-all test-extended test-platforms test-jitter compatibility maven conformance conformance-table soak faults coverage mutations bench coordctl format settings docs docs-test javadoc release
@@ -46,7 +46,7 @@ compatibility: ## run the last release's examples and quick starts, open the dat
 	scripts/install-test-servers
 	scripts/run-tests -Pcompatibility
 
-test-platforms: ## repeat rules on further servers, clients and frameworks, on the newest JDK, and with the oldest client libraries
+test-platforms: ## repeat rules on further servers, clients and frameworks, and with the oldest client libraries
 	scripts/install-test-servers
 	scripts/run-tests -Pplatforms
 	scripts/test-oldest-clients
@@ -88,7 +88,7 @@ mutations: ## plant mistakes in the core classes with PIT, and count those that 
 bench: ## run the benchmarks; BENCH=regex selects some
 	scripts/released-jars || echo "Only ReleaseTable needs these jars"
 	scripts/install-test-servers
-	$(MVN) -q -Dmaven.test.skip=true -Ptests -pl benchmarks -am compile org.codehaus.mojo:exec-maven-plugin:3.6.4:exec -Dbench='$(or $(BENCH),.*)'
+	$(MVN) -q -Dmaven.test.skip=true -Ptests -pl benchmarks -am compile org.codehaus.mojo:exec-maven-plugin:3.8.1:exec -Dbench='$(or $(BENCH),.*)'
 
 coordctl: ## build tools/coordctl/target/coordctl.zip, the command for operators; see docs/production/coordctl.md
 	$(MVN) -q -Dmaven.test.skip=true -pl tools/coordctl -am package
@@ -111,4 +111,4 @@ settings: ## write the tables of docs/reference/settings.md and Spring's metadat
 	java -cp coord-api/target/classes integrations/coord-spring/src/test/java/io/coordkit/spring/SettingsPage.java
 
 format: ## format all sources and poms
-	$(MVN) -q -pl '!coord-bom' com.diffplug.spotless:spotless-maven-plugin:3.11.0:apply
+	$(MVN) -q -pl '!coord-bom' com.diffplug.spotless:spotless-maven-plugin:3.12.0:apply

@@ -1,11 +1,11 @@
 #!/bin/sh
-# Runs the Maven on the PATH, if it is 3.8 or later. Otherwise downloads Maven to ~/.m2/wrapper, once, and runs that.
+# Runs the Maven on the PATH, if it is 3.10 or later. Otherwise downloads Maven to ~/.m2/wrapper, once, and runs that.
 # The download comes from Apache's archive, or from the Maven repository that MVNW_REPOURL names.
 set -eu
 
 if command -v mvn >/dev/null; then
     case $(mvn --batch-mode --version 2>/dev/null) in
-        *'Apache Maven '[12].* | *'Apache Maven 3.'[0-7].*) ;;
+        *'Apache Maven '[12].* | *'Apache Maven 3.'[0-9].*) ;;
         *) exec mvn "$@" ;;
     esac
 fi

@@ -1,11 +1,11 @@
 @echo off
-rem Runs the Maven on the PATH, if it is 3.8 or later. Otherwise downloads Maven to .m2\wrapper in the user's folder, once, and
+rem Runs the Maven on the PATH, if it is 3.10 or later. Otherwise downloads Maven to .m2\wrapper in the user's folder, once, and
 rem runs that. The download comes from Apache's archive, or from the Maven repository that MVNW_REPOURL names.
 setlocal
 
 for %%F in (mvn.cmd) do set "MVNW_MAVEN=%%~$PATH:F"
 if not defined MVNW_MAVEN goto download
-call "%MVNW_MAVEN%" --batch-mode --version 2>nul | findstr /r /c:"Apache Maven 3\.[0-7]\." >nul
+call "%MVNW_MAVEN%" --batch-mode --version 2>nul | findstr /r /c:"Apache Maven 3\.[0-9]\." >nul
 if errorlevel 1 goto run
 
 :download

@@ -61,45 +61,44 @@
   </modules>
 
   <properties>
-    <maven.compiler.release>17</maven.compiler.release>
+    <maven.compiler.release>25</maven.compiler.release>
     <project.build.sourceEncoding>UTF-8</project.build.sourceEncoding>
     <project.build.outputTimestamp>2026-11-21T00:00:00Z</project.build.outputTimestamp>
     <!-- The number of the release in CHANGELOG.md. The Maven version stays, because users' POMs name it. -->
     <coordkit.release>9</coordkit.release>
 
-    <!-- That of Quarkus 3.33. -->
-    <agroal.version>3.0.1</agroal.version>
-    <animal-sniffer.version>1.28</animal-sniffer.version>
+    <agroal.version>3.3</agroal.version>
+    <animal-sniffer.version>1.30.1</animal-sniffer.version>
     <archunit.version>1.5.1</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <atomikos.version>6.0.0</atomikos.version>
-    <byte-buddy.version>1.18.17</byte-buddy.version>
+    <byte-buddy.version>1.18.18</byte-buddy.version>
     <caffeine.version>3.3.1</caffeine.version>
-    <checker-qual.version>3.55.1</checker-qual.version>
+    <checker-qual.version>4.5.0</checker-qual.version>
     <commons-dbcp2.version>2.14.0</commons-dbcp2.version>
     <commons-io.version>2.22.0</commons-io.version>
     <cosid.version>4.1.1</cosid.version>
     <curator.version>5.9.0</curator.version>
-    <zookeeper.version>3.9.7</zookeeper.version>
-    <druid.version>1.2.27</druid.version>
-    <dynamic-datasource.version>4.5.0</dynamic-datasource.version>
+    <zookeeper.version>3.10.0</zookeeper.version>
+    <druid.version>1.2.28</druid.version>
+    <dynamic-datasource.version>4.6.0</dynamic-datasource.version>
     <embedded-redis.version>0.9.1</embedded-redis.version>
-    <error-prone.version>2.42.0</error-prone.version>
-    <error-prone-annotations.version>2.52.0</error-prone-annotations.version>
-    <fastcsv.version>4.4.0</fastcsv.version>
+    <error-prone.version>2.54.0</error-prone.version>
+    <error-prone-annotations.version>2.54.0</error-prone-annotations.version>
+    <fastcsv.version>4.4.1</fastcsv.version>
     <gson.version>2.15.0</gson.version>
     <guava.version>33.8.0-jre</guava.version>
     <!-- 2.5.252 and 2.6.260 lose data in files with prepared transactions, as SampleTest in compatibility shows. -->
     <h2.version>2.4.240</h2.version>
     <hibernate.version>7.4.18.Final</hibernate.version>
     <hikari.version>7.1.0</hikari.version>
-    <!-- Both are the lines with long-term support. -->
-    <jackson.version>2.21.10</jackson.version>
-    <jackson3.version>3.1.10</jackson3.version>
+    <jackson.version>2.23.1</jackson.version>
+    <jackson-annotations.version>2.23</jackson-annotations.version>
+    <jackson3.version>3.3.1</jackson3.version>
     <jacoco.version>0.8.16</jacoco.version>
     <javalin.version>7.3.0</javalin.version>
     <jetcd.version>0.8.7</jetcd.version>
-    <jdbi.version>3.55.0</jdbi.version>
+    <jdbi.version>3.56.0</jdbi.version>
     <jmh.version>1.37</jmh.version>
     <jspecify.version>1.0.1</jspecify.version>
     <jta.version>2.0.1</jta.version>
@@ -109,13 +108,13 @@
     <lettuce.version>6.6.0.RELEASE</lettuce.version>
     <!-- The oldest supported version, that of Spring Boot 3.5. -->
     <micrometer.version>1.15.12</micrometer.version>
-    <mybatis-plus.version>3.5.17</mybatis-plus.version>
+    <mybatis-plus.version>3.5.19</mybatis-plus.version>
     <mysql.version>26.10.0</mysql.version>
-    <narayana.version>7.3.3.Final</narayana.version>
-    <nullaway.version>0.14.3</nullaway.version>
+    <narayana.version>7.3.4.Final</narayana.version>
+    <nullaway.version>0.14.4</nullaway.version>
     <palantir.version>2.103.0</palantir.version>
     <picocli.version>4.7.7</picocli.version>
-    <pitest.version>1.30.2</pitest.version>
+    <pitest.version>1.31.0</pitest.version>
     <pitest-junit.version>1.2.3</pitest-junit.version>
     <postgresql.version>42.7.15</postgresql.version>
     <progressbar.version>0.10.2</progressbar.version>
@@ -124,9 +123,10 @@
     <!-- Generated code needs libraries at least as new as its generators. These are the oldest supported versions, those of Quarkus 3.33. -->
     <protoc.version>4.33.2</protoc.version>
     <protoc-gen-grpc.version>1.79.0</protoc-gen-grpc.version>
-    <redisson.version>4.8.0</redisson.version>
+    <redisson.version>4.9.0</redisson.version>
     <resilience4j.version>2.4.0</resilience4j.version>
-    <selenium.version>4.53.0</selenium.version>
+    <selenium.version>4.55.0</selenium.version>
+    <!-- The last version with the jar of its tests. -->
     <shedlock.version>6.6.1</shedlock.version>
     <!-- Version 4 requires verified TLS by default, so it would reject URLs that work today. -->
     <mariadb.version>3.5.11</mariadb.version>
@@ -269,6 +269,12 @@
         <groupId>org.signal</groupId>
         <artifactId>embedded-redis</artifactId>
         <version>${embedded-redis.version}</version>
+      </dependency>
+      <dependency>
+        <!-- Testcontainers and Vert.x ask for different ones. -->
+        <groupId>com.fasterxml.jackson.core</groupId>
+        <artifactId>jackson-annotations</artifactId>
+        <version>${jackson-annotations.version}</version>
       </dependency>
       <dependency>
         <groupId>com.github.ben-manes.caffeine</groupId>
@@ -459,22 +465,22 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-resources-plugin</artifactId>
-          <version>3.3.1</version>
+          <version>3.5.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-install-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-deploy-plugin</artifactId>
-          <version>3.1.4</version>
+          <version>3.2.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-site-plugin</artifactId>
-          <version>3.21.0</version>
+          <version>3.22.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
@@ -519,12 +525,12 @@
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-surefire-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
         </plugin>
         <plugin>
           <groupId>org.apache.maven.plugins</groupId>
           <artifactId>maven-failsafe-plugin</artifactId>
-          <version>3.6.1</version>
+          <version>3.7.0</version>
           <configuration>
             <groups>${test.groups}</groups>
             <excludedGroups>${test.excludedGroups}</excludedGroups>
@@ -550,7 +556,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>exec-maven-plugin</artifactId>
-          <version>3.6.4</version>
+          <version>3.8.1</version>
           <configuration>
             <executable>java</executable>
             <skip>true</skip>
@@ -559,17 +565,17 @@
         <plugin>
           <groupId>io.github.ascopes</groupId>
           <artifactId>protobuf-maven-plugin</artifactId>
-          <version>3.10.3</version>
+          <version>5.1.14</version>
           <configuration>
-            <protocVersion>${protoc.version}</protocVersion>
-            <binaryMavenPlugins>
-              <binaryMavenPlugin>
+            <protoc>${protoc.version}</protoc>
+            <plugins>
+              <plugin kind="binary-maven">
                 <groupId>io.grpc</groupId>
                 <artifactId>protoc-gen-grpc-java</artifactId>
                 <version>${protoc-gen-grpc.version}</version>
                 <options>@generated=omit</options>
-              </binaryMavenPlugin>
-            </binaryMavenPlugins>
+              </plugin>
+            </plugins>
           </configuration>
           <executions>
             <execution>
@@ -582,7 +588,7 @@
         <plugin>
           <groupId>com.diffplug.spotless</groupId>
           <artifactId>spotless-maven-plugin</artifactId>
-          <version>3.11.0</version>
+          <version>3.12.0</version>
           <configuration>
             <java>
               <includes>
@@ -610,7 +616,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-enforcer-plugin</artifactId>
-        <version>3.7.0</version>
+        <version>3.8.0</version>
         <executions>
           <execution>
             <id>rules</id>
@@ -620,10 +626,10 @@
             <configuration>
               <rules>
                 <requireMavenVersion>
-                  <version>[3.8.1,)</version>
+                  <version>[3.10,)</version>
                 </requireMavenVersion>
                 <requireJavaVersion>
-                  <version>[17,)</version>
+                  <version>[25,)</version>
                 </requireJavaVersion>
               </rules>
             </configuration>
@@ -666,7 +672,7 @@
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-source-plugin</artifactId>
-        <version>3.4.0</version>
+        <version>3.5.0</version>
         <executions>
           <execution>
             <goals>
@@ -939,7 +945,8 @@
                 <arg>-Werror</arg>
                 <arg>-XDcompilePolicy=simple</arg>
                 <arg>--should-stop=ifError=FLOW</arg>
-                <arg>-Xplugin:ErrorProne -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup</arg>
+                <!-- The checks that are off ask for Guava's types, for Error Prone's annotations, or for long templates inside methods. -->
+                <arg>-Xplugin:ErrorProne -Xep:MixedMutabilityReturnType:OFF -Xep:AnnotateFormatMethod:OFF -Xep:InlineFormatString:OFF -XepDisableWarningsInGeneratedCode -XepExcludedPaths:.*/target/generated-sources/.* -Xep:NullAway:ERROR -XepOpt:NullAway:OnlyNullMarked=true -XepOpt:NullAway:CustomInitializerAnnotations=org.openjdk.jmh.annotations.Setup</arg>
               </compilerArgs>
               <annotationProcessorPaths>
                 <path>

@@ -62,7 +62,7 @@
     <dependency>
       <groupId>com.typesafe</groupId>
       <artifactId>config</artifactId>
-      <version>1.2.1</version>
+      <version>1.4.10</version>
     </dependency>
     <dependency>
       <groupId>com.zaxxer</groupId>
@@ -176,7 +176,7 @@
     <dependency>
       <groupId>org.apache.seata</groupId>
       <artifactId>seata-all</artifactId>
-      <version>2.6.0</version>
+      <version>2.7.0</version>
       <exclusions>
         <exclusion>
           <!-- It also brings old versions of Netty and Spring, and libraries for what is not measured. -->
@@ -201,12 +201,12 @@
     <dependency>
       <groupId>net.javacrumbs.shedlock</groupId>
       <artifactId>shedlock-provider-jdbc-template</artifactId>
-      <version>7.10.1</version>
+      <version>7.12.0</version>
     </dependency>
     <dependency>
       <groupId>org.apache.commons</groupId>
       <artifactId>commons-lang3</artifactId>
-      <version>3.18.0</version>
+      <version>3.22.0</version>
     </dependency>
     <dependency>
       <groupId>org.apache.kafka</groupId>
@@ -237,7 +237,7 @@
     <dependency>
       <groupId>org.jboss.logging</groupId>
       <artifactId>jboss-logging</artifactId>
-      <version>3.6.1.Final</version>
+      <version>3.6.3.Final</version>
     </dependency>
     <dependency>
       <groupId>org.jboss.narayana.jta</groupId>

@@ -1,5 +1,5 @@
 # The programs of the sample. Run samples/launch first, which compiles them. The first argument is the program's class.
-FROM eclipse-temurin:17-jre
+FROM eclipse-temurin:25-jre
 WORKDIR /coordkit
 COPY target/lib lib
 COPY target/classes classes

@@ -148,7 +148,7 @@ jobs:
       - uses: actions/setup-java@v5
         with:
           distribution: temurin
-          java-version: 17
+          java-version: 25
           cache: maven
       - shell: cmd
         run: mvnw.cmd -B package -Dmaven.test.skip=true

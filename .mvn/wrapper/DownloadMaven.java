@@ -34,7 +34,7 @@ final class DownloadMaven {
             install(zip, home);
         } catch (IOException | IllegalArgumentException e) {
             System.err.println("mvnw: the download has failed: " + e.toString().replaceAll("//.*@", "//***@"));
-            System.err.println("mvnw: install Maven 3.8 or later, or set MVNW_REPOURL to a Maven repository that needs"
+            System.err.println("mvnw: install Maven 3.10 or later, or set MVNW_REPOURL to a Maven repository that needs"
                     + " no login. For a proxy, put -Dhttps.proxyHost and -Dhttps.proxyPort into MAVEN_OPTS");
             System.exit(1);
         }

@@ -1,4 +1,4 @@
-// A Coordkit participant for Node 18 or later: the protocol and the guard of txn-http/PROTOCOL.md. Copy this file.
+// A Coordkit participant for Node 26 or later: the protocol and the guard of txn-http/PROTOCOL.md. Copy this file.
 import { createHash, timingSafeEqual } from 'node:crypto';
 import { setTimeout as sleep } from 'node:timers/promises';
 

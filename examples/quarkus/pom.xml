@@ -18,7 +18,7 @@
     <module.name>io.coordkit.examples.quarkus</module.name>
     <!-- Quarkus chooses the versions, as in applications. Some are older than those of other modules. -->
     <enforcer.skip>true</enforcer.skip>
-    <quarkus.version>3.33.2</quarkus.version>
+    <quarkus.version>3.40.2.1</quarkus.version>
   </properties>
 
   <dependencyManagement>

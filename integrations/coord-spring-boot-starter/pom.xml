@@ -268,10 +268,9 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Later versions need Java 21. -->
       <groupId>org.jooq</groupId>
       <artifactId>jooq</artifactId>
-      <version>3.19.40</version>
+      <version>3.21.10</version>
       <scope>test</scope>
     </dependency>
     <dependency>

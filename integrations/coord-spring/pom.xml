@@ -17,7 +17,7 @@
   <properties>
     <kotlin.compiler.daemon>false</kotlin.compiler.daemon>
     <module.name>io.coordkit.spring</module.name>
-    <mybatis-plus.version>3.5.18</mybatis-plus.version>
+    <mybatis-plus.version>3.5.19</mybatis-plus.version>
     <!-- Spring Boot chooses the versions, as in applications. Some are older than those of other modules. -->
     <enforcer.skip>true</enforcer.skip>
     <!-- The oldest supported version. coord-spring-boot-starter runs the tests again with Spring Boot 4. -->
@@ -381,10 +381,9 @@
       <scope>test</scope>
     </dependency>
     <dependency>
-      <!-- Later versions need Java 21. -->
       <groupId>org.jooq</groupId>
       <artifactId>jooq</artifactId>
-      <version>3.19.40</version>
+      <version>3.21.10</version>
       <scope>test</scope>
     </dependency>
     <dependency>
@@ -486,7 +485,7 @@
           <plugin>
             <groupId>org.jetbrains.kotlin</groupId>
             <artifactId>kotlin-maven-plugin</artifactId>
-            <!-- Version 1.9 fails in parallel builds, if Surefire restores the system properties meanwhile. -->
+            <!-- Later versions cannot compile for the API version below. -->
             <version>2.4.21</version>
             <executions>
               <execution>
@@ -498,7 +497,7 @@
                 <configuration>
                   <!-- Later versions call functions that the Kotlin library of this Spring Boot lacks. -->
                   <apiVersion>2.1</apiVersion>
-                  <jvmTarget>17</jvmTarget>
+                  <jvmTarget>25</jvmTarget>
                   <sourceDirs>
                     <sourceDir>${project.basedir}/src/test/kotlin</sourceDir>
                   </sourceDirs>

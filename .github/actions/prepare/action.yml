@@ -1,25 +1,19 @@
 name: Prepare
-description: Installs JDK 17 and the newest JDK, and restores Maven's downloads
+description: Installs the JDK and Node.js, and restores Maven's downloads
 
 runs:
   using: composite
   steps:
-    - id: newest
-      uses: actions/setup-java@v5
-      with:
-        distribution: temurin
-        java-version: 25
-    # The last one becomes the default.
     - uses: actions/setup-java@v5
       with:
         distribution: temurin
-        java-version: 17
+        java-version: 25
+    - uses: actions/setup-node@v5
+      with:
+        node-version: 26
     # In a container, Java's home folder is not the HOME that the cache uses.
     - shell: bash
-      env:
-        NEWEST: ${{ steps.newest.outputs.path }}
       run: |
-        echo "NEWEST_JAVA_HOME=$NEWEST" >>"$GITHUB_ENV"
         echo "MAVEN_OPTS=-XX:+UseSerialGC -Dmaven.repo.local=$HOME/.m2/repository" >>"$GITHUB_ENV"
         git config --global --add safe.directory "$PWD"
     # Coordkit's own jars are left out, so that no run sees those of an earlier commit.

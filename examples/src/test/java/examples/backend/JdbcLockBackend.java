@@ -242,7 +242,7 @@ final class JdbcLockBackend implements LockBackend {
         if (polling.compareAndSet(false, true)) {
             long nanos = POLL_INTERVAL.toNanos();
             nanos += ThreadLocalRandom.current().nextLong(nanos / 2);
-            var unused = threads.schedule(this::poll, nanos, TimeUnit.NANOSECONDS);
+            var _ = threads.schedule(this::poll, nanos, TimeUnit.NANOSECONDS);
         }
     }
 

@@ -44,7 +44,7 @@ final class BacklogTable {
                 Bank emptyBank = Bank.create(emptyServer.createDatabase(database))) {
             Backlog full = new Backlog(fullBank, hasKeys);
             Backlog empty = new Backlog(emptyBank, hasKeys);
-            double unused = full.sendBeside(WARM_UP) + empty.sendBeside(WARM_UP);
+            double _ = full.sendBeside(WARM_UP) + empty.sendBeside(WARM_UP);
             full.add(ROWS);
             compare(row + ", delivering the backlog", () -> full.deliver(DELIVERIES), () -> {
                 empty.add(DELIVERIES);

@@ -57,7 +57,7 @@ final class BareMessages implements AutoCloseable {
     private void passOn() throws InterruptedException {
         RedisAsyncCommands<String, String> sender = senders.get(turn);
         turn = (turn + 1) % senders.size();
-        var unused = sender.publish("turn:" + turn, "yours");
+        var _ = sender.publish("turn:" + turn, "yours");
         if (!arrived.tryAcquire(Pair.WAIT.toSeconds(), TimeUnit.SECONDS)) {
             throw new IllegalStateException("A message did not arrive within " + Pair.WAIT);
         }

@@ -35,7 +35,7 @@ final class BusyLock implements Workers {
         BusyLock ours = new BusyLock(clients, coordkit);
         BusyLock peers = new BusyLock(clients, peer);
         for (BusyLock each : List.of(ours, peers)) {
-            double unused = Rounds.run(clients, each, Rounds.scaled(warmUp).toNanos());
+            double _ = Rounds.run(clients, each, Rounds.scaled(warmUp).toNanos());
             each.longestWait.set(0);
         }
         return Comparison.ofRounds(clients, ours, peers, ROUND)

@@ -30,10 +30,9 @@ final class CostMeter {
             }
 
             @Override
-            @SuppressWarnings("deprecation") // Java 17 has no threadId()
             public void finish() throws Exception {
                 work.finish();
-                readThread(Thread.currentThread().getId());
+                readThread(Thread.currentThread().threadId());
             }
         };
     }

@@ -73,7 +73,7 @@ final class CostTable {
     private void run(Bank bank, String program, Workers workers, Callable<Map<String, Long>> totals) throws Exception {
         long earlier = bank.transfers();
         Map<String, Long> before = totals.call();
-        double unused = Rounds.run(THREADS, workers, ROUND.toNanos());
+        double _ = Rounds.run(THREADS, workers, ROUND.toNanos());
         Thread.sleep(100); // the coordinator records finished transactions a little later
         double count = (double) (bank.transfers() - earlier);
         totals.call()

@@ -45,7 +45,7 @@ final class DbosTransfer implements AutoCloseable {
     @SuppressWarnings("try") // the context applies to the thread
     Workers workers() {
         return bank.repeating(() -> {
-            try (var unused = new WorkflowOptions(bank.newGid()).setContext()) {
+            try (var _ = new WorkflowOptions(bank.newGid()).setContext()) {
                 transfers.transfer(Bank.anyAccount(), Bank.anyAccount());
             }
         });

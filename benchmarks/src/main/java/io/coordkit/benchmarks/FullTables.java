@@ -38,7 +38,7 @@ final class FullTables {
                 Bank full = Bank.create(fullServer.createDatabase("bank"));
                 Bank empty = Bank.create(emptyServer.createDatabase("bank"))) {
             try (TccTransfer coordkit = new TccTransfer(full, full.pool())) {
-                double unused = Rounds.run(2, coordkit.workers(), warmUp.toNanos());
+                double _ = Rounds.run(2, coordkit.workers(), warmUp.toNanos());
             }
             History history = new History(database, full, ROWS, Instant.now());
             history.write();
@@ -69,7 +69,7 @@ final class FullTables {
     private static double turn(Bank bank, SqlServer other) throws Exception {
         other.pause();
         try (TccTransfer coordkit = new TccTransfer(bank, bank.pool(), LEASE, TccTransfer.DIRECTLY)) {
-            double unused = Rounds.run(THREADS, coordkit.workers(), UNTIL_FIRST_PURGE.toNanos());
+            double _ = Rounds.run(THREADS, coordkit.workers(), UNTIL_FIRST_PURGE.toNanos());
             return Rounds.run(THREADS, coordkit.workers(), TURN.toNanos());
         } finally {
             other.resume();

@@ -95,7 +95,7 @@ final class HintCostTable {
                     Side hinted = new Side(server, "hinted", true, receivers);
                     Side polled = new Side(server, "polled", false, receivers)) {
                 for (Side side : List.of(hinted, polled)) {
-                    double unused = side.rate(WARM_UP);
+                    double _ = side.rate(WARM_UP);
                 }
                 table.compare(receivers, hinted, polled);
             }

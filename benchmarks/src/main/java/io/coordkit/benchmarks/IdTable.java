@@ -55,12 +55,12 @@ final class IdTable {
             throws Exception {
         Workers coordkit = thread -> () -> {
             for (int i = 0; i < BATCH; i++) {
-                long unused = ours.next();
+                long _ = ours.next();
             }
         };
         Workers peer = thread -> () -> {
             for (int i = 0; i < BATCH; i++) {
-                long unused = cosId.generate();
+                long _ = cosId.generate();
             }
         };
         Comparison.warmUp(1, coordkit, peer, warmUp);

@@ -60,7 +60,7 @@ final class IdleApplication {
             setup.participant(participant, steps).saga(saga).destination(name, message -> {});
             uses.add(() -> {
                 Coordkit kit = setup.kit();
-                var unused = kit.tcc().begin(name).run(tx -> tx.enlist(participant, name));
+                var _ = kit.tcc().begin(name).run(tx -> tx.enlist(participant, name));
                 kit.sagas().start(saga, name, name);
                 kit.outbox().inTransaction(connection -> kit.outbox().send(connection, name, null, Codec.text(), name));
             });
@@ -70,8 +70,7 @@ final class IdleApplication {
             use.once();
         }
         kit.locks().mutex("order-" + kit.ids("order").next()).acquire(WAIT).close();
-        var unused =
-                kit.twoPhase().begin("two-phase").run(tx -> tx.connection("own").getCatalog());
+        var _ = kit.twoPhase().begin("two-phase").run(tx -> tx.connection("own").getCatalog());
         kit.awaitIdle(WAIT);
     }
 }

@@ -34,7 +34,7 @@ final class MinimalMessages implements AutoCloseable {
         this.bank = bank;
         this.traffic = traffic;
         bank.execute("CREATE TABLE message (id BIGINT PRIMARY KEY, body BYTEA)");
-        var unused = deleter.scheduleWithFixedDelay(this::delete, 0, DELETE_MILLIS, TimeUnit.MILLISECONDS);
+        var _ = deleter.scheduleWithFixedDelay(this::delete, 0, DELETE_MILLIS, TimeUnit.MILLISECONDS);
     }
 
     Workers workers() {

@@ -85,7 +85,7 @@ final class Rounds {
      */
     static void warmUp(int threads, Map<String, Workers> implementations, long nanos) throws Exception {
         for (Workers each : implementations.values()) {
-            double unused = run(threads, each, nanos);
+            double _ = run(threads, each, nanos);
         }
     }
 

@@ -47,7 +47,7 @@ final class WaitingTable {
             waiting.write();
             Side full = new Side(fullBank, emptyServer);
             Side empty = new Side(emptyBank, fullServer);
-            double unused = turn(full, false, WARM_UP) + turn(empty, false, WARM_UP);
+            double _ = turn(full, false, WARM_UP) + turn(empty, false, WARM_UP);
             table.note("Idle with waiting sagas: " + idle(fullBank) + ". Without: " + idle(emptyBank));
             compare(table, database + ", no observer", false, full, empty);
             compare(table, database + ", while an observer counts", true, full, empty);
@@ -110,7 +110,7 @@ final class WaitingTable {
     /** Both sides register the saga that waits, so that both poll for its timeouts and its signals. */
     private static SagaTransfer open(Bank bank, CoordObserver observer) {
         SagaTransfer coordkit = new SagaTransfer(bank, observer);
-        var unused = new PaidSaga(coordkit.sagas(), id -> {});
+        var _ = new PaidSaga(coordkit.sagas(), id -> {});
         return coordkit;
     }
 }

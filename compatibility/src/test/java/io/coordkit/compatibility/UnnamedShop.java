@@ -47,7 +47,7 @@ final class UnnamedShop {
                 .orElseThrow();
         // The log of two-phase commit cannot store a decision while this lock is held.
         Jdbi.create(pool).open().begin().execute("LOCK TABLE xa.coordkit_txn_log IN SHARE MODE");
-        var unused = Executors.newSingleThreadExecutor()
+        var _ = Executors.newSingleThreadExecutor()
                 .submit(() -> kit.twoPhase()
                         .begin("prepared")
                         .timeout(MAX_WAIT)

@@ -124,7 +124,7 @@ final class StoredLeases implements WorkerLeaseSource, WorkerReader {
         List<Entry> free = known.stream()
                 .filter(entry ->
                         !entry.taken() && !entry.usedUntil().isAfter(read.now().plus(window)))
-                .sorted(Comparator.comparing(Entry::usedUntil).thenComparing(Entry::worker))
+                .sorted(Comparator.comparing(Entry::usedUntil).thenComparingInt(Entry::worker))
                 .toList();
         if (!free.isEmpty()) {
             // If few worker IDs are free, this takes the one that was unused for longest. Its last owner may only be

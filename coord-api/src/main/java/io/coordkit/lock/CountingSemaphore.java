@@ -160,13 +160,13 @@ public final class CountingSemaphore {
                 waits.add(slot.acquireAsync(current.left()));
             }
             for (CompletableFuture<Hold> wait : waits) {
-                var unused = wait.thenAccept(hold -> {
+                var _ = wait.thenAccept(hold -> {
                     if (!first.complete(hold)) {
                         hold.close();
                     }
                 });
             }
-            var unused = CompletableFuture.allOf(waits.toArray(CompletableFuture<?>[]::new))
+            var _ = CompletableFuture.allOf(waits.toArray(CompletableFuture<?>[]::new))
                     .exceptionally(failure -> {
                         first.completeExceptionally(failure);
                         return null;
@@ -179,7 +179,7 @@ public final class CountingSemaphore {
         } finally {
             if (!taken) {
                 first.cancel(false);
-                var unused = first.thenAccept(Hold::close);
+                var _ = first.thenAccept(Hold::close);
             }
             waits.forEach(wait -> wait.cancel(false)); // if a permit is granted nevertheless, it is released
         }

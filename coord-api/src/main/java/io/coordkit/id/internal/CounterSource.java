@@ -4,11 +4,7 @@ import io.coordkit.id.IdRange;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * An allocator that can read its counters without allocating a range.
- *
- * <p>Do not nest this interface in a record. Public classes implement it, and the javadoc of JDK 17 then crashes.
- */
+/** An allocator that can read its counters without allocating a range. */
 public interface CounterSource {
 
     /** Returns one counter for each store that has allocated a range of the tag. */

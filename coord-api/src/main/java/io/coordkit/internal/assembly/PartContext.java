@@ -14,11 +14,7 @@ import java.util.function.Supplier;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/**
- * What a component knows beside the texts of its settings. Immutable.
- *
- * <p>This is no record, because the javadoc of JDK 17 crashes on public methods that take an internal record.
- */
+/** What a component knows beside the texts of its settings. Immutable. */
 public final class PartContext {
     private final PartSettings whole;
     private final String part;
@@ -132,6 +128,7 @@ public final class PartContext {
      *
      * @param sql a connection of the source
      */
+    @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
     public List<String> searchPath(DataSource source, Statements sql) throws SQLException {
         List<String> path = sql.dialect().searchPath(sql);
         if (source != service().database || path.isEmpty()) {

@@ -12,7 +12,7 @@ public final class CancellableStages {
     public static <T, U> CompletableFuture<U> map(CompletionStage<T> source, Function<? super T, ? extends U> mapper) {
         CompletableFuture<T> cancellable = source.toCompletableFuture();
         CompletableFuture<U> mapped = cancellable.thenApply(mapper);
-        var unused = mapped.whenComplete((value, failure) -> {
+        var _ = mapped.whenComplete((value, failure) -> {
             if (mapped.isCancelled()) {
                 cancellable.cancel(false);
             }

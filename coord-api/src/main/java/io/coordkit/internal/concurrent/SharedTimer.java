@@ -21,7 +21,7 @@ public final class SharedTimer {
     private SharedTimer() {}
 
     public static void after(Duration delay, Runnable task) {
-        var unused = TASKS.after(delay, task);
+        var _ = TASKS.after(delay, task);
     }
 
     /** As {@link #after}, for a task that a close cancels. Otherwise the thread would stay for the whole delay. */
@@ -45,7 +45,7 @@ public final class SharedTimer {
             Duration timeout, CompletableFuture<T> future, Runnable end) {
         if (!future.isDone()) {
             Future<?> alarm = TASKS.after(timeout, end);
-            var unused = future.whenComplete((result, failure) -> alarm.cancel(false));
+            var _ = future.whenComplete((result, failure) -> alarm.cancel(false));
         }
         return future;
     }

@@ -30,15 +30,6 @@ public final class Threads {
 
     private Threads() {}
 
-    /**
-     * Detects a virtual thread by the specified name of its thread group, because {@code Thread.isVirtual} needs Java
-     * 21.
-     */
-    public static boolean isVirtual(Thread thread) {
-        ThreadGroup group = thread.getThreadGroup();
-        return group != null && group.getName().equals("VirtualThreads");
-    }
-
     /** Remembers the values of the current thread. Call this while the client is being opened, and never later. */
     public static Threads ofOpener() {
         return new Threads();
@@ -147,7 +138,7 @@ public final class Threads {
 
         @Override
         public void run() {
-            var unused = family.completeAsync(
+            var _ = family.completeAsync(
                     () -> new Family(new Child(Threads.this, task, childName), new Parent()), Runnable::run);
         }
     }

@@ -113,6 +113,7 @@ final class WorkerPool extends ThreadPoolExecutor {
         }
 
         /** Returns false if the thread was just promised a task. */
+        @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
         private boolean withdraw(CompletableFuture<Runnable> thread) {
             lock.lock();
             try {

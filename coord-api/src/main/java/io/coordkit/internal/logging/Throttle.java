@@ -55,7 +55,7 @@ public final class Throttle {
                 throttles.clear();
             }
             return throttles
-                    .computeIfAbsent(key, unused -> new Throttle(Duration.ofMinutes(1), ticker))
+                    .computeIfAbsent(key, _ -> new Throttle(Duration.ofMinutes(1), ticker))
                     .tryPass();
         }
     }

@@ -256,7 +256,7 @@ public class Statements {
     }
 
     private Statement afterPrefix(Text text, PreparedStatement statement) throws SQLException {
-        var unused = send(text, statement::execute);
+        var _ = send(text, statement::execute);
         if (text.isEnclosed()) {
             statement.getMoreResults();
         }

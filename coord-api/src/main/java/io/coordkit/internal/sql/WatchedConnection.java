@@ -30,6 +30,7 @@ public final class WatchedConnection {
         return (Connection) watched(Connection.class, connection, check, true, null);
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
     private static Object watched(
             Class<?> type, Object target, Check check, boolean atEachRun, @Nullable String prepared) {
         return Proxy.newProxyInstance(

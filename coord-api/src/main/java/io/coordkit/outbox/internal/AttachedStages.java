@@ -39,7 +39,7 @@ public final class AttachedStages {
             return stage;
         }
         CompletableFuture<T> watched = delivery.watch();
-        var unused = stage.whenComplete((result, failure) -> {
+        var _ = stage.whenComplete((result, failure) -> {
             if (failure == null) {
                 watched.complete(result);
             } else {

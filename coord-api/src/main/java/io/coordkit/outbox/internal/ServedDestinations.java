@@ -83,7 +83,7 @@ public final class ServedDestinations {
             boolean isRepeat = message.attempt() > 1;
             Supplier<Message> delivery =
                     () -> BudgetPermit.serve(message.destination(), () -> deliver(target, message));
-            var unused = threads.call(message.destination(), isRepeat, () -> context.call(delivery))
+            var _ = threads.call(message.destination(), isRepeat, () -> context.call(delivery))
                     .whenComplete((delivered, failure) -> end(key, message, failure));
         } else {
             dismiss(earlier, message);

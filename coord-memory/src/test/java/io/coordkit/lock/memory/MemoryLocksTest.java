@@ -235,7 +235,7 @@ class MemoryLocksTest {
             List<Integer> order = new ArrayList<>();
             for (int i = 0; i < 10_000; i++) {
                 int number = i;
-                var unused = (i % 2 == 0 ? client : other)
+                var _ = (i % 2 == 0 ? client : other)
                         .mutex("a")
                         .acquireAsync(ofSeconds(1))
                         .thenAccept(hold -> {

@@ -37,7 +37,7 @@ final class BrokenLock implements FencedLock {
     @Override
     public void lock() {
         if (fault == LockFault.L78_LOCK_HIDES_THE_END_OF_A_LEASE) {
-            var unused = lock.isHeldByCurrentThread(); // takes the news of the loss away from the caller
+            var _ = lock.isHeldByCurrentThread(); // takes the news of the loss away from the caller
         }
         lock.lock();
     }

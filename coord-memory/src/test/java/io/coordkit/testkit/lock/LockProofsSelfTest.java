@@ -78,17 +78,11 @@ class LockProofsSelfTest {
                 .containsAnyOf("all threads are through", "stayed busy"); // depending on which wait ends first
     }
 
-    /** In all current JDKs, a virtual thread that blocks in a class initializer is pinned. */
+    /** A virtual thread that blocks in a class initializer is pinned. */
     @Test
-    @Tag("virtual-threads")
     void L39_seesPinnedThreads() throws Exception {
-        ThreadStarter starter = ThreadStarter.ofThisJava();
-        if (!starter.isVirtual()) {
-            System.out.println("SKIPPED: pinned threads: Java " + Runtime.version() + " has no virtual threads");
-            return;
-        }
         try (PinnedThreads recording = PinnedThreads.recording()) {
-            starter.start(() -> assertThat(Slow.VALUE).isPositive()).join();
+            Thread.startVirtualThread(() -> assertThat(Slow.VALUE).isPositive()).join();
             assertThat(recording.stop()).anyMatch(stack -> stack.contains(Slow.class.getName()));
         }
     }

@@ -9,11 +9,9 @@ import io.coordkit.lock.spi.LockBackend;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.locks.LockSupport;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("virtual-threads")
 class MemoryThreadsContractTest extends LockThreadsContract {
     @RegisterExtension
     static final BaseLine BASE_LINE = BaseLine.ofThreads();
@@ -36,16 +34,15 @@ class MemoryThreadsContractTest extends LockThreadsContract {
 
     @Test
     void L39_allowsThatThreadsWaitForTheInitialisationOfAClass() throws Exception {
-        ThreadStarter starter = ThreadStarter.ofThisJava();
         List<String> pinned;
         try (PinnedThreads recording = PinnedThreads.recording()) {
-            Thread first = starter.start(SlowClass::use);
-            Thread second = starter.start(SlowClass::use);
+            Thread first = Thread.startVirtualThread(SlowClass::use);
+            Thread second = Thread.startVirtualThread(SlowClass::use);
             first.join();
             second.join();
             pinned = recording.stop();
         }
-        assertThat(pinned).allMatch(LockThreadsContract::loadsClass);
+        assertThat(pinned).isNotEmpty().allMatch(LockThreadsContract::loadsClass);
     }
 
     private static final class SlowClass {

@@ -135,7 +135,7 @@ class WaiterBurstTest {
         wire.holdAnswers();
         CompletableFuture<Hold> first = job.acquireAsync(WAIT);
         waiters(7, client.mutex("job").withLease(WAIT)).forEach(each -> {
-            var unused = each.thenAccept(Hold::close);
+            var _ = each.thenAccept(Hold::close);
         });
         time.advance(ofSeconds(10));
         CompletableFuture<Hold> second = job.acquireAsync(WAIT);

@@ -8,7 +8,6 @@ import java.util.concurrent.Semaphore;
 
 /** Occupies all threads of the JDK's common pool for ever. For the first line of a test's own JVM. */
 public final class BusyCommonPool {
-    /** With fewer threads, as on two processors, the futures of Java 17 do not use the pool. */
     private static final int POOL_THREADS = 2;
 
     private BusyCommonPool() {}

@@ -144,7 +144,7 @@ public final class KafkaBroker implements AutoCloseable {
 
     /** Runs the broker with this file of settings, until its parent ends. */
     public static void main(String[] arguments) throws ReflectiveOperationException {
-        var unused = ProcessHandle.current()
+        var _ = ProcessHandle.current()
                 .parent()
                 .orElseThrow()
                 .onExit()

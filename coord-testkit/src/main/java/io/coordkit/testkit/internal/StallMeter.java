@@ -32,7 +32,7 @@ final class StallMeter implements AutoCloseable {
 
     static StallMeter start() {
         StallMeter meter = new StallMeter(() -> System.nanoTime() - nanosOfCollections());
-        var unused = meter.timer.scheduleWithFixedDelay(meter::total, 0, INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
+        var _ = meter.timer.scheduleWithFixedDelay(meter::total, 0, INTERVAL.toNanos(), TimeUnit.NANOSECONDS);
         return meter;
     }
 

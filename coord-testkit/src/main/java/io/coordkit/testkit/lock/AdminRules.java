@@ -97,7 +97,7 @@ abstract class AdminRules extends SemaphoreRules {
                 DelegatingBackend wire = new DelegatingBackend(openBackend());
                 CountDownLatch queued = new CountDownLatch(1);
                 wire.onPending(candidacy -> queued.countDown());
-                var unused = client(wire, LONG_TTL).mutex(name).acquireAsync(LONG_WAIT);
+                var _ = client(wire, LONG_TTL).mutex(name).acquireAsync(LONG_WAIT);
                 await("the request is queued", queued, patience());
                 LockStatus now = admin.inspect(name).orElseThrow();
                 assertThat(now.waiters()).isEqualTo(queuesWaiters() ? waiters : 0);

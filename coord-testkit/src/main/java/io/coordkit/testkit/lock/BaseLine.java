@@ -237,7 +237,7 @@ public final class BaseLine implements BeforeAllCallback, BeforeEachCallback, Af
     private List<String> liveThreads() {
         return Thread.getAllStackTraces().keySet().stream()
                 .filter(thread -> shared.stream().noneMatch(thread.getName()::startsWith))
-                .map(thread -> thread.getName() + "#" + thread.getId())
+                .map(thread -> thread.getName() + "#" + thread.threadId())
                 .toList();
     }
 

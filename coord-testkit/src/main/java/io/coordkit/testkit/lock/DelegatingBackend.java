@@ -169,7 +169,7 @@ final class DelegatingBackend implements LockBackend {
                 due.stream().map(one -> ((Cuttable) one).candidacy).toList());
         for (int i = 0; i < due.size(); i++) {
             Candidacy candidacy = due.get(i);
-            var unused = renewals.get(i).thenAccept(renewal -> {
+            var _ = renewals.get(i).thenAccept(renewal -> {
                 if (renewal instanceof Renewal.Extended) {
                     onRenewed.accept(candidacy);
                 }

@@ -28,15 +28,13 @@ import org.junit.jupiter.api.extension.ExtendWith;
 
 /**
  * Tests a lock backend with ten thousand virtual threads that acquire a hundred locks. Each hold is closed by another
- * thread than the one that acquired it. Before Java 21 there are no virtual threads, so two hundred platform threads do
- * the same.
+ * thread than the one that acquired it.
  */
 @Tag("contract")
 @ExtendWith(Conformance.class)
 public abstract class LockThreadsContract {
     private static final int LOCKS = 100;
-    private static final int VIRTUAL_THREADS = 10_000;
-    private static final int PLATFORM_THREADS = 200;
+    private static final int THREADS = 10_000;
 
     /** Finds a stack frame of Coordkit that does not belong to this test kit. */
     private static final Pattern OURS = Pattern.compile("io\\.coordkit\\.(?!testkit\\.)");
@@ -80,16 +78,14 @@ public abstract class LockThreadsContract {
             take(client, 0).close();
         }
         taken.set(0, 0);
-        ThreadStarter starter = ThreadStarter.ofThisJava();
-        int threads = starter.isVirtual() ? VIRTUAL_THREADS : PLATFORM_THREADS;
-        CountDownLatch running = new CountDownLatch(threads);
+        CountDownLatch running = new CountDownLatch(THREADS);
         List<String> pinned;
         Duration took;
         try (PinnedThreads recording = PinnedThreads.recording()) {
             long start = System.nanoTime();
-            for (int i = 0; i < threads; i++) {
+            for (int i = 0; i < THREADS; i++) {
                 int number = i;
-                starter.start(() -> pass(number, starter, running));
+                Thread.startVirtualThread(() -> pass(number, running));
             }
             assertThat(running.await(patience().toMillis(), TimeUnit.MILLISECONDS))
                     .as(
@@ -102,14 +98,13 @@ public abstract class LockThreadsContract {
         List<String> pinnedByUs = pinned.stream()
                 .filter(stack -> OURS.matcher(stack).find() && !loadsClass(stack))
                 .toList();
-        System.out.println("L39: Java " + Runtime.version() + ": " + threads
-                + (starter.isVirtual() ? " virtual" : " platform") + " threads through " + LOCKS + " locks in "
+        System.out.println("L39: " + THREADS + " virtual threads through " + LOCKS + " locks in "
                 + took.toMillis() + " ms; pinned " + pinned.size()
                 + " times, by Coordkit " + pinnedByUs.size() + " times");
         assertThat(failures).isEmpty();
         assertThat(pinnedByUs).isEmpty();
         for (int lock = 0; lock < LOCKS; lock++) {
-            assertThat(taken.get(lock)).as("how often lock %d was taken", lock).isEqualTo(threads / LOCKS);
+            assertThat(taken.get(lock)).as("how often lock %d was taken", lock).isEqualTo(THREADS / LOCKS);
             clients.get(lock % 2).mutex(name + lock).acquire(patience()).close();
         }
     }
@@ -122,11 +117,11 @@ public abstract class LockThreadsContract {
         return LOADS_CLASS.matcher(stack).find();
     }
 
-    private void pass(int number, ThreadStarter starter, CountDownLatch running) {
+    private void pass(int number, CountDownLatch running) {
         try {
             // Both clients request every lock.
             Hold hold = take(clients.get(number / LOCKS % 2), number % LOCKS);
-            starter.start(hold::close);
+            Thread.startVirtualThread(hold::close);
         } catch (InterruptedException | RuntimeException e) {
             failures.add(e);
         } finally {

@@ -29,7 +29,7 @@ final class PinnedThreads implements AutoCloseable {
 
     /**
      * Ends the recording. Returns one stack trace for each time that a pinned thread blocked. Each stack trace lists
-     * classes and methods, innermost first. From Java 24 on, it begins with the reason that Java gives.
+     * classes and methods, innermost first. It begins with the reason that Java gives.
      */
     List<String> stop() {
         try {
@@ -56,7 +56,7 @@ final class PinnedThreads implements AutoCloseable {
         String frames = event.getStackTrace().getFrames().stream()
                 .map(PinnedThreads::frame)
                 .collect(Collectors.joining(" < "));
-        return event.hasField(REASON) ? event.getString(REASON) + ": " + frames : frames;
+        return event.getString(REASON) + ": " + frames;
     }
 
     private static String frame(RecordedFrame frame) {

@@ -63,7 +63,7 @@ final class QueuedRequest {
             asking = true;
             woken = false;
         }
-        var unused = candidacy.request().whenComplete(this::onAnswer);
+        var _ = candidacy.request().whenComplete(this::onAnswer);
     }
 
     private void onAnswer(@Nullable Answer answer, @Nullable Throwable failure) {

@@ -93,7 +93,7 @@ abstract class TurnRules extends BurstRules {
         Mutex mutex = watchedClient().mutex(name);
         try (Hold holder = client(LONG_TTL).mutex(name).acquire(patience())) {
             for (int i = 0; i < callers; i++) {
-                var unused = mutex.withLease(LONG_TTL.minusMillis(i / 2)).acquireAsync(LONG_WAIT);
+                var _ = mutex.withLease(LONG_TTL.minusMillis(i / 2)).acquireAsync(LONG_WAIT);
             }
             assertThat(wires.get(0).requests()).isEqualTo(options(LONG_TTL).fair() ? callers : LEASED_REQUESTS);
             holder.check();

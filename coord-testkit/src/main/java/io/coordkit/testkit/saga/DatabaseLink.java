@@ -34,6 +34,7 @@ final class DatabaseLink {
         return watched(DataSource.class, database);
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
     private <T> T watched(Class<T> type, T real) {
         return type.cast(Proxy.newProxyInstance(
                 DatabaseLink.class.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {

@@ -129,6 +129,7 @@ public final class SqlEndpoint implements AutoCloseable {
     }
 
     /** Kills the {@link #primary} and restarts it. If it has a replica, waits until that follows it again. */
+    @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
     public void restartPrimary() {
         if (primary == first) {
             first.restart();

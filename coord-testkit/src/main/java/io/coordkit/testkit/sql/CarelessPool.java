@@ -84,6 +84,7 @@ final class CarelessPool extends DataSource {
         }
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
     private Connection watched(Connection connection, String before) {
         AtomicBoolean returned = new AtomicBoolean();
         return (Connection) Proxy.newProxyInstance(

@@ -172,8 +172,7 @@ abstract class ParticipantFixture {
     /** Calls the participant, and does not wait for its answer. */
     void send(String branch, Operation operation) {
         Payload payload = Payload.of("payload".getBytes(StandardCharsets.UTF_8));
-        var unused =
-                opened.get(0).call(new BranchCall(gid, branch, "participant", operation, 1, origin, payload, "why"));
+        var _ = opened.get(0).call(new BranchCall(gid, branch, "participant", operation, 1, origin, payload, "why"));
     }
 
     private CompletionStage<InquiryReply> answer(Inquiry inquiry) {

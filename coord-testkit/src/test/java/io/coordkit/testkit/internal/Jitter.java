@@ -73,7 +73,7 @@ public final class Jitter {
     public static void delayFirstRequest() {
         if (!HAS_ASKED.get()) {
             HAS_ASKED.set(true);
-            long seed = Long.getLong(SEED, 0) * 999_983 + Thread.currentThread().getId();
+            long seed = Long.getLong(SEED, 0) * 999_983 + Thread.currentThread().threadId();
             LockSupport.parkNanos(MILLISECONDS.toNanos(new SplittableRandom(seed).nextInt(MAX_START_MILLIS + 1)));
         }
     }
@@ -85,7 +85,7 @@ public final class Jitter {
         @Advice.OnMethodEnter
         static void delay() {
             Thread thread = Thread.currentThread();
-            long seed = Long.getLong(SEED, 0) * 1_000_003 + thread.getId();
+            long seed = Long.getLong(SEED, 0) * 1_000_003 + thread.threadId();
             int max = thread.getName().equals(RELEASER) ? MAX_RELEASE_MILLIS : MAX_START_MILLIS;
             try {
                 Thread.sleep(new SplittableRandom(seed).nextInt(max + 1));

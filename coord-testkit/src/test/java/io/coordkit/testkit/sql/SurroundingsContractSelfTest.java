@@ -46,7 +46,7 @@ class SurroundingsContractSelfTest {
         /** This counter keeps no connection, so it need not be closed. */
         @Override
         protected void createTables(String jdbcUrl) {
-            var unused = new SqlCounter(new UrlDataSource(jdbcUrl), CounterFault.NONE);
+            var _ = new SqlCounter(new UrlDataSource(jdbcUrl), CounterFault.NONE);
         }
 
         @Override

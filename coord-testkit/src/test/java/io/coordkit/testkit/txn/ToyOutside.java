@@ -69,14 +69,14 @@ final class ToyOutside implements BranchEndpoint {
         this.memory = memory;
         this.fault = fault;
         this.salt = fault == Fault.P1_HAS_KEYS_OF_ITS_OWN_PROCESS ? UUID.randomUUID() + " " : "";
-        var unused = threads.scheduleWithFixedDelay(
+        var _ = threads.scheduleWithFixedDelay(
                 () -> rows.values().forEach(row -> ask(log, row.first)), 100, 100, TimeUnit.MILLISECONDS);
     }
 
     private void ask(InquiryEndpoint log, BranchCall of) {
         Inquiry inquiry = new Inquiry(of.gid(), of.branch(), of.origin());
         if (log.ask(inquiry).toCompletableFuture().join() instanceof InquiryReply.Cancel) {
-            var unused = call(new BranchCall(of.gid(), of.branch(), "toy", CANCEL, 1, of.origin(), of.payload(), ""));
+            var _ = call(new BranchCall(of.gid(), of.branch(), "toy", CANCEL, 1, of.origin(), of.payload(), ""));
         }
     }
 

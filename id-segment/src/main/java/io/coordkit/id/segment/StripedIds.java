@@ -1,7 +1,6 @@
 package io.coordkit.id.segment;
 
 import io.coordkit.id.internal.IdView;
-import io.coordkit.internal.concurrent.Threads;
 import java.lang.invoke.VarHandle;
 import java.util.Arrays;
 import java.util.function.LongSupplier;
@@ -59,7 +58,7 @@ final class StripedIds implements PrefetchedIds {
     @Override
     public long next() {
         Thread thread = Thread.currentThread();
-        Block block = cache[(int) thread.getId() & (CACHE_SIZE - 1)];
+        Block block = cache[(int) thread.threadId() & (CACHE_SIZE - 1)];
         if (block != null && block.owner == thread && block.next < block.end && !closed) {
             return block.next++;
         }
@@ -67,11 +66,11 @@ final class StripedIds implements PrefetchedIds {
     }
 
     private long nextUncached(Thread thread) {
-        if (Threads.isVirtual(thread)) {
+        if (thread.isVirtual()) {
             return supply.next();
         }
         Block block = blocks.get();
-        cache[(int) thread.getId() & (CACHE_SIZE - 1)] = block;
+        cache[(int) thread.threadId() & (CACHE_SIZE - 1)] = block;
         VarHandle.fullFence(); // so either this thread sees a loss, or that loss clears the entry
         if (remaining(block) == 0 || closed) {
             refill(block);
@@ -118,7 +117,7 @@ final class StripedIds implements PrefetchedIds {
     @Override
     public void fill(long[] ids) {
         int filled = 0;
-        if (!closed && !Threads.isVirtual(Thread.currentThread())) {
+        if (!closed && !Thread.currentThread().isVirtual()) {
             Block block = blocks.get();
             filled = (int) Math.min(ids.length, remaining(block));
             SegmentSupply.ascend(ids, 0, filled, block.next);

@@ -47,7 +47,7 @@ final class IdBitmap {
     }
 
     private void add(int counter) {
-        long unused = (long) WORD.getAndAdd(map, counter, 1L);
+        long _ = (long) WORD.getAndAdd(map, counter, 1L);
     }
 
     long duplicates() {

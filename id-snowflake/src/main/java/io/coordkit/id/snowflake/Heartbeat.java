@@ -133,7 +133,7 @@ final class Heartbeat {
         CompletableFuture<Boolean> isLate = new CompletableFuture<>();
         try {
             if (mayNeedThreads()) {
-                var unused = SharedTimer.completeAfter(Duration.ofNanos(pause), true, isLate)
+                var _ = SharedTimer.completeAfter(Duration.ofNanos(pause), true, isLate)
                         .thenRun(() -> keepUp(pause, 0, pause));
             }
         } catch (OutOfMemoryError | IllegalStateException noThread) {

@@ -25,15 +25,17 @@ final class ContainerContents {
 
     /** Returns the content of an optional or a reference, an entry as a map, and an array of objects as a list. */
     static @Nullable Object unwrap(@Nullable Object value) {
-        if (value instanceof Optional<?> optional) {
-            return unwrap(optional.orElse(null));
-        } else if (value instanceof AtomicReference<?> reference) {
-            Object content = reference.get();
-            return reference.equals(content) ? null : content; // Lombok's lazy getters store null in this way
-        } else if (value instanceof Map.Entry<?, ?> entry && ClassLayout.isOfJdk(entry.getClass())) {
-            return Collections.singletonMap(entry.getKey(), entry.getValue());
-        }
-        return value instanceof Object[] array ? Arrays.asList(array) : value;
+        return switch (value) {
+            case Optional<?> optional -> unwrap(optional.orElse(null));
+            case AtomicReference<?> reference -> {
+                Object content = reference.get();
+                yield reference.equals(content) ? null : content; // Lombok's lazy getters store null in this way
+            }
+            case Map.Entry<?, ?> entry
+            when ClassLayout.isOfJdk(entry.getClass()) -> Collections.singletonMap(entry.getKey(), entry.getValue());
+            case Object[] array -> Arrays.asList(array);
+            case null, default -> value;
+        };
     }
 
     /** Whether there is no data. A mapper may be told to leave such values out. */

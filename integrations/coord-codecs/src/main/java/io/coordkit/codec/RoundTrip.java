@@ -104,7 +104,7 @@ final class RoundTrip {
     /** A field that the getters, {@code hashCode} or {@code toString} compute again is not lost. */
     private void fillCaches(Object value) {
         try {
-            var unused = List.of(codec.show(value), value.hashCode(), value.toString());
+            var _ = List.of(codec.show(value), value.hashCode(), value.toString());
         } catch (RuntimeException | StackOverflowError ignored) {
             // These methods may need the lost field, or follow a cycle. The fields are then compared as they are.
         }

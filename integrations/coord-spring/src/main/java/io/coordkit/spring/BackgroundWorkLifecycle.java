@@ -51,7 +51,7 @@ abstract class BackgroundWorkLifecycle extends SpringFramework
     @Override
     public void afterSingletonsInstantiated() {
         if (source != null) {
-            var unused = managerOf(source); // lazy managers cannot be created while the application closes
+            var _ = managerOf(source); // lazy managers cannot be created while the application closes
         }
         registerBeans();
     }

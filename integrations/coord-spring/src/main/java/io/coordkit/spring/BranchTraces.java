@@ -38,7 +38,7 @@ record BranchTraces(ObservationRegistry observations) implements ClientIntercept
         return new ForwardingClientCall<>() {
             private @Nullable ClientCall<Q, R> call;
 
-            /** The next interceptors look for the current observation when they create their call. */
+            // The next interceptors look for the current observation when they create their call.
             @Override
             protected ClientCall<Q, R> delegate() {
                 ClientCall<Q, R> created = call;

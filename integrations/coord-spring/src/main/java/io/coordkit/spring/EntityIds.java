@@ -102,7 +102,7 @@ final class EntityIds implements BeanPostProcessor, AopInfrastructureBean, Smart
         public void startAbove(LongSupplier last) {
             tables.add(last);
             if (started) { // Hibernate has started lazily, or in the background
-                var unused = generator();
+                var _ = generator();
             }
         }
 

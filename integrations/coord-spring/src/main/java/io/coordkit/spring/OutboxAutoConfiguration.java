@@ -43,7 +43,7 @@ public final class OutboxAutoConfiguration {
         BackgroundWorkLifecycle host(CoordkitParts parts, ConfigurableListableBeanFactory beans) {
             CallTraces traces = new CallTraces(CallTraces.DELIVERY, beans);
             return new BackgroundWorkLifecycle(beans, traces, parts.database(PREFIX, OUTBOX)) {
-                /** As with {@code @Transactional}, a routing data source sees the caller's tenant. */
+                // As with @Transactional, a routing data source sees the caller's tenant.
                 @Override
                 public boolean borrowsAsCaller() {
                     return isOfStarter();

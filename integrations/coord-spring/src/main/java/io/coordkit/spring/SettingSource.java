@@ -131,7 +131,7 @@ final class SettingSource {
             List<String> possible = keys.stream()
                     .filter(key -> key.start().equals(start))
                     .flatMap(key -> key.nameIn(variable).stream())
-                    .sorted(Comparator.comparing(String::length))
+                    .sorted(Comparator.comparingInt(String::length))
                     .toList();
             List<String> known =
                     names.keySet().stream().map(SettingSource::uniform).toList();

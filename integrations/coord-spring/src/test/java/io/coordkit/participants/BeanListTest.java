@@ -119,7 +119,7 @@ class BeanListTest {
                         hasBegun.complete(true);
                         mayEnd.join();
                     };
-                    var unused = new Calls(stock, "home").begin(TRY);
+                    var _ = new Calls(stock, "home").begin(TRY);
                     assertThat(hasBegun).succeedsWithin(Duration.ofMinutes(1));
                     List<CompletableFuture<BranchReply>> answers =
                             branches.stream().map(calls -> calls.begin(CONFIRM)).toList();

@@ -77,7 +77,7 @@ class HandMadeStepsTest {
             case TRANSACTIONAL_BEAN -> service.joining(() -> tables.write(call));
             case REPOSITORY -> repository.saveAndFlush(new Effect(call));
             case REPOSITORY_WHOSE_FAILURES_ARE_IGNORED -> {
-                var unused = catchThrowable(() -> repository.saveAndFlush(new Effect(call)));
+                var _ = catchThrowable(() -> repository.saveAndFlush(new Effect(call)));
             }
         }
     }

@@ -292,7 +292,7 @@ final class Rules {
             outbox.deliverTo("start-" + cell.id(), message -> cell.place().call(cell.shop(), cell.id()));
             outbox.inTransaction(connection -> outbox.send("start-" + cell.id(), null, new byte[0]));
         } else {
-            var unused = Cell.async(() -> cell.place().call(cell.shop(), cell.id()));
+            var _ = Cell.async(() -> cell.place().call(cell.shop(), cell.id()));
         }
     }
 }

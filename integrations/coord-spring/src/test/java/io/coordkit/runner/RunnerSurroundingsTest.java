@@ -119,7 +119,7 @@ class RunnerSurroundingsTest {
         CompletableFuture<?> withEntity;
         try {
             for (int caller = 0; caller < shop.pool.getMaximumPoolSize(); caller++) {
-                var unused = Cell.async(() -> {
+                var _ = Cell.async(() -> {
                     Connection held = shop.pool.getConnection();
                     try (held) {
                         mayReturn.join();
@@ -300,7 +300,7 @@ class RunnerSurroundingsTest {
                         .executeWithoutResult(status -> assertThat(cell.call(connection -> {
                                     assertThat(Rules.loseDeadlock(shop, connection))
                                             .isTrue();
-                                    var unused = catchThrowable(() -> shop.change(connection, cell.id()));
+                                    var _ = catchThrowable(() -> shop.change(connection, cell.id()));
                                 }))
                                 .isInstanceOf(SQLTransactionRollbackException.class)))
                 .hasMessageContaining("rollback-only");

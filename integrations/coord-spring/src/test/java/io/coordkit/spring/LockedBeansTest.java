@@ -68,6 +68,7 @@ class LockedBeansTest {
 
     /** HTTP clients and repositories are such beans. */
     @Test
+    @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
     void annotationOnAnInterface_locksBeansThatHaveNoClass() {
         runner.withBean(Desk.class, () -> (Desk) Proxy.newProxyInstance(
                         Desk.class.getClassLoader(),

@@ -21,6 +21,7 @@ class OwnBeansTest {
     private final Set<String> closed = Collections.synchronizedSet(new LinkedHashSet<>());
 
     /** Remembers when it is closed. */
+    @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
     private <T> T own(Class<T> type) {
         return type.cast(Proxy.newProxyInstance(
                 type.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> switch (method.getName()) {

@@ -9,7 +9,6 @@ import java.util.Objects;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.Nullable;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.autoconfigure.AutoConfigurations;
 import org.springframework.boot.autoconfigure.task.TaskExecutionAutoConfiguration;
@@ -21,12 +20,10 @@ import org.springframework.scheduling.annotation.EnableAsync;
 import org.springframework.scheduling.annotation.EnableScheduling;
 import org.springframework.scheduling.annotation.Scheduled;
 
-/** Locked methods with {@code spring.threads.virtual.enabled}. Java 17 has no such threads, so this also runs later. */
-@Tag("virtual-threads")
+/** Locked methods with {@code spring.threads.virtual.enabled}. */
 class VirtualThreadsTest {
     private static final Duration MAX_WAIT = Duration.ofMinutes(1);
     private static final int CALLS = 200;
-    private static final String THREAD = Runtime.version().feature() < 21 ? "Thread[" : "VirtualThread[";
 
     @Configuration(proxyBeanMethods = false)
     @EnableAsync
@@ -69,7 +66,7 @@ class VirtualThreadsTest {
                     assertThat(work.scheduled())
                             .succeedsWithin(MAX_WAIT)
                             .asString()
-                            .startsWith(THREAD);
+                            .startsWith("VirtualThread[");
                     List<CompletableFuture<Long>> tokens = IntStream.range(0, CALLS)
                             .mapToObj(call -> work.sell(null))
                             .toList();

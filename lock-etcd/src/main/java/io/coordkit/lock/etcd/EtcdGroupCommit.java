@@ -148,7 +148,7 @@ final class EtcdGroupCommit {
         entering.stream().map(this::releaseBefore).flatMap(Optional::stream).forEach(leaving::add);
         boolean hasBaton = leaving.stream().anyMatch(change -> change.baton().isPresent());
         inFlight.incrementAndGet();
-        var unused = EtcdCalls.send(() -> etcd.change(
+        var _ = EtcdCalls.send(() -> etcd.change(
                         leaving.stream().map(Change::created).toList(),
                         entering.stream().map(Change::keys).toList(),
                         group.get(0).lease()))

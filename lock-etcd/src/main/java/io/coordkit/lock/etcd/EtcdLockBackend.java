@@ -116,7 +116,7 @@ final class EtcdLockBackend implements LockBackend {
             EtcdOrphanGrants orphans =
                     new EtcdOrphanGrants(calls, backend.transactions, new EtcdAdminTransactions(client.getKVClient()));
             try {
-                var unused = orphans.deleteFrom(calls.call("first query", START_ATTEMPTS, orphans::firstPage)
+                var _ = orphans.deleteFrom(calls.call("first query", START_ATTEMPTS, orphans::firstPage)
                         .join());
             } catch (CompletionException e) {
                 throw e.getCause() instanceof RuntimeException cause ? cause : e;

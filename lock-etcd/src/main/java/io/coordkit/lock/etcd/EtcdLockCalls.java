@@ -62,7 +62,7 @@ record EtcdLockCalls(Duration limit, CallTimeouts timeouts) {
             String what, Supplier<CompletableFuture<T>> call, int attemptsLeft, CompletableFuture<T> result) {
         // The timeout applies to a copy. If it ended the original future, the caller's code for the answer would not
         // run when the answer comes late.
-        var unused = timeouts.limit(EtcdCalls.send(call).copy()).whenComplete((answer, failure) -> {
+        var _ = timeouts.limit(EtcdCalls.send(call).copy()).whenComplete((answer, failure) -> {
             if (failure == null) {
                 result.complete(answer);
             } else if (attemptsLeft > 1 && EtcdFailures.mayBeBetterElsewhere(failure)) {

@@ -69,7 +69,7 @@ final class EtcdOverdueKeys {
     /** Checks the holder of a mutex in a moment, for a caller that does not wait. Its key may have no lease yet. */
     void checkSoon(String queue) {
         setAlarm(queue, SOON, () -> {
-            var unused = calls.call("lock query", () -> queries.first(EtcdLayout.bytes(queue)))
+            var _ = calls.call("lock query", () -> queries.first(EtcdLayout.bytes(queue)))
                     .thenCompose(reply -> examine(reply, null));
         });
     }
@@ -102,7 +102,7 @@ final class EtcdOverdueKeys {
     }
 
     private void measure(Version version, long lease, Optional<Duration> restOfMinimum) {
-        var unused = calls.call("lease query", () -> leases.timeToLive(lease, LeaseOption.DEFAULT))
+        var _ = calls.call("lease query", () -> leases.timeToLive(lease, LeaseOption.DEFAULT))
                 .thenAccept(reply -> {
                     if (reply.getTTL() >= 0) { // etcd rounds down, and says -1 for a lease that it does not know
                         Duration left = Duration.ofSeconds(Math.min(reply.getTTL() + 1, reply.getGrantedTTL()));
@@ -121,7 +121,7 @@ final class EtcdOverdueKeys {
 
     private void retryAfter(Object subject, Duration delay, Supplier<CompletableFuture<?>> deletion) {
         setAlarm(subject, delay, () -> {
-            var unused = deletion.get().whenComplete((done, failure) -> {
+            var _ = deletion.get().whenComplete((done, failure) -> {
                 if (failure != null) {
                     retryAfter(subject, SOON, deletion);
                 }

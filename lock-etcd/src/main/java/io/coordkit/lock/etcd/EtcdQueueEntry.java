@@ -208,7 +208,7 @@ final class EtcdQueueEntry {
 
     /** Deletes the key. If a put of this entry reaches etcd later, it has no effect. */
     CompletableFuture<Void> remove() {
-        var unused = queue.endWaiting();
+        var _ = queue.endWaiting();
         State now = state();
         EtcdOwnLease own = now.ownLease();
         if (own == null && !now.stage().needsSession) {

@@ -86,7 +86,7 @@ final class EtcdRelay {
         }
         toPass = baton.rest();
         if (toPass.isEmpty()) { // if the answer comes after the release, the next waiter reads the queue itself
-            var unused = EtcdCalls.send(() -> etcd.successors(EtcdLayout.bytes(queue), revision))
+            var _ = EtcdCalls.send(() -> etcd.successors(EtcdLayout.bytes(queue), revision))
                     .thenAccept(reply -> holdsBefore(reply.getKvs()));
         }
         return true;

@@ -67,7 +67,7 @@ final class EtcdSession {
 
     /** Requests the lease from etcd. Call this method once, before all others. */
     void open() {
-        var unused = calls.call("lease", () -> {
+        var _ = calls.call("lease", () -> {
                     long sentAt = ticker.getAsLong();
                     return leases.grant(seconds(ttl), calls.limit().toMillis(), TimeUnit.MILLISECONDS)
                             .thenApply(reply -> {
@@ -120,7 +120,7 @@ final class EtcdSession {
                     return attempt;
                 })
                 .whenComplete((chosen, failure) -> attempts.forEach(attempt -> {
-                    var unused = attempt.thenCompose(reply ->
+                    var _ = attempt.thenCompose(reply ->
                             reply.equals(chosen) ? CompletableFuture.completedFuture(null) : revoke(reply.getID()));
                 }));
     }
@@ -196,7 +196,7 @@ final class EtcdSession {
         if (others != null) {
             return others;
         }
-        var unused = lease.thenCompose(id -> calls.call("keep-alive", () -> keepAlive(id)))
+        var _ = lease.thenCompose(id -> calls.call("keep-alive", () -> keepAlive(id)))
                 .whenComplete((reply, failure) -> {
                     inFlight.set(null);
                     if (failure == null) {
@@ -229,7 +229,7 @@ final class EtcdSession {
 
     void removed() {
         if (entries.decrementAndGet() == 0 && retired) {
-            var unused = close();
+            var _ = close();
         }
     }
 
@@ -243,7 +243,7 @@ final class EtcdSession {
 
     private void retryRemovals() {
         unconfirmedRemovals.removeIf(entry -> {
-            var unused = entry.remove();
+            var _ = entry.remove();
             return true;
         });
     }

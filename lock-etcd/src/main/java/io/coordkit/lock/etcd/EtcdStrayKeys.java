@@ -55,7 +55,7 @@ final class EtcdStrayKeys {
     /** Looks for stray keys in the background, and deletes them. After a failure, the next call tries again. */
     void sweep(long lease) {
         if (anyReleased && sweeping.compareAndSet(false, true)) {
-            var unused = calls.call("lease query", () -> leases.timeToLive(lease, WITH_KEYS))
+            var _ = calls.call("lease query", () -> leases.timeToLive(lease, WITH_KEYS))
                     .thenCompose(reply -> CompletableFuture.allOf(reply.getKeys().stream()
                             .filter(etcd.layout()::isCandidate)
                             .map(key -> deleteUnlessClaimed(key, lease))

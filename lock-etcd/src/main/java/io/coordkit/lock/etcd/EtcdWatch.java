@@ -124,7 +124,7 @@ final class EtcdWatch {
             if (response.getEvents().stream().anyMatch(this::isNewDeletion)) {
                 wake.run();
             } else if (response.isCreatedNotify() && response.getHeader().getRevision() != readAt) {
-                var unused = stillExists.get().exceptionally(unknown -> false).thenAccept(exists -> {
+                var _ = stillExists.get().exceptionally(unknown -> false).thenAccept(exists -> {
                     if (!exists && !over) {
                         wake.run();
                     }

@@ -114,7 +114,7 @@ class EtcdGroupCommitTest {
         long first = revision(queues.enter(keys, lease));
         queues.leave(keys, first, lease, Optional.empty()).get(1, TimeUnit.MINUTES);
         network.hold();
-        var unused = queues.leave(keys, first, lease, Optional.empty());
+        var _ = queues.leave(keys, first, lease, Optional.empty());
         awaitUnanswered(3);
         network.pass();
         assertThat(revision(queues.enter(keys, lease))).isGreaterThan(first);

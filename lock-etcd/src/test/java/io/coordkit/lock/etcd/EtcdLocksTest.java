@@ -138,7 +138,7 @@ class EtcdLocksTest {
                 Hold reader = living.readWrite("in use").read().acquire(MAX_WAIT)) {
             LockClient closed = connect(ofSeconds(50));
             for (int i = 0; i < 110; i++) { // more than a page of keys
-                var unused = closed.readWrite("expired/" + i)
+                var _ = closed.readWrite("expired/" + i)
                         .write()
                         .acquireAsync(MAX_WAIT)
                         .get();

@@ -32,7 +32,7 @@ record UnreliableCalls(UnreliableNetwork network) implements ClientInterceptor {
 
             @Override
             public void start(Listener<A> listener, Metadata headers) {
-                var unused = request.thenCompose(message -> network.call(
+                var _ = request.thenCompose(message -> network.call(
                                 bytes(method, message), () -> send(next.newCall(method, options), headers, message)))
                         .exceptionally(lost ->
                                 new Reply<>(Optional.empty(), Status.UNAVAILABLE.withCause(lost), new Metadata()))
@@ -53,7 +53,7 @@ record UnreliableCalls(UnreliableNetwork network) implements ClientInterceptor {
             @Override
             public void halfClose() {}
 
-            /** A request that is under way cannot be called back. */
+            // A request that is under way cannot be called back.
             @Override
             public void cancel(@Nullable String message, @Nullable Throwable cause) {}
         };

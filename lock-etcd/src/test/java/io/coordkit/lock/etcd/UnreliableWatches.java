@@ -98,7 +98,7 @@ final class UnreliableWatches implements ClientInterceptor {
                 }
             }
 
-            /** The client library ends a broken call, and gRPC rejects that after a cancellation. */
+            // The client library ends a broken call, and gRPC rejects that after a cancellation.
             @Override
             public void halfClose() {
                 if (!isCut) {

@@ -89,7 +89,7 @@ final class RedisReleases {
             if (batch.isEmpty()) {
                 return;
             }
-            var unused = sent(batch).whenComplete((answer, failure) -> {
+            var _ = sent(batch).whenComplete((answer, failure) -> {
                 sendBatch();
                 for (Release release : batch) {
                     if (failure == null) {

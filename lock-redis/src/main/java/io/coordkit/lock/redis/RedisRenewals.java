@@ -86,7 +86,7 @@ final class RedisRenewals {
             return;
         }
         List<RedisRequest> portion = due.subList(from, Math.min(due.size(), from + MAX_PER_CALL));
-        var unused = CompletableFuture.completedFuture(
+        var _ = CompletableFuture.completedFuture(
                         portion.stream().filter(released::contains).toList())
                 .thenCompose(this::reclaim) // a client library may throw
                 .whenComplete((done, failure) ->

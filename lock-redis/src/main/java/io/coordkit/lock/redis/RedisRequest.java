@@ -121,7 +121,7 @@ abstract class RedisRequest implements Candidacy {
     /** Called after a reclaim, which may have reached Redis later than the release. */
     final void releaseAgainIfEnded() {
         if (ended) {
-            var unused = release();
+            var _ = release();
         }
     }
 

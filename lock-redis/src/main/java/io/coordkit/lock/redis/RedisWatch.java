@@ -75,7 +75,7 @@ final class RedisWatch {
     private void askAndRepeat() {
         // Also without a change, because a reclaim may have failed, or a request may have found the change first.
         CompletableFuture<Void> calls = CompletableFuture.allOf(askPrimaries(), reclaim());
-        var unused = SharedTimer.failAfter(SILENCE, calls).whenComplete((answered, failure) -> {
+        var _ = SharedTimer.failAfter(SILENCE, calls).whenComplete((answered, failure) -> {
             askLater();
             if (failure instanceof TimeoutException) {
                 redis.replaceSilent();

@@ -8,7 +8,7 @@ final class LeavesLocksOpen {
     private LeavesLocksOpen() {}
 
     public static void main(String... arguments) throws InterruptedException {
-        var unused = Locks.open(arguments[0]).mutex("left").acquire(Duration.ofSeconds(60));
+        var _ = Locks.open(arguments[0]).mutex("left").acquire(Duration.ofSeconds(60));
         throw new IllegalStateException("Expected: this program ends before it closes its lock client");
     }
 }

@@ -66,7 +66,7 @@ class RedisChannelRightsTest {
     @Test
     void forcedRelease_freesLock_andWaiterKeepsItsPosition() throws Exception {
         String queue = "shop:" + RedisKeys.of("c").queue();
-        var unused = holder.mutex("c").acquire(SOON);
+        var _ = holder.mutex("c").acquire(SOON);
         server.command("ZADD", queue, Long.toString(System.currentTimeMillis() + 600_000), "another:1");
         server.command("PEXPIRE", queue, "600000");
         assertThat(waiter.admin().forceReleaseImmediately("c", "test")).isPresent();

@@ -33,10 +33,10 @@ class RedisKeyPrefixTest {
         try (LockClient plain = open(server.uri(), Map.of());
                 LockClient prefixed = open(server.uri(), Map.of("key-prefix", "ck"))) {
             for (String name : List.of("own:both", "own:plain")) {
-                var unused = plain.mutex(name).acquire(SOON);
+                var _ = plain.mutex(name).acquire(SOON);
             }
             for (String name : List.of("own:both", "own:prefixed")) {
-                var unused = prefixed.mutex(name).acquire(SOON);
+                var _ = prefixed.mutex(name).acquire(SOON);
             }
             assertThat(plain.admin().list("own:", 10)).containsExactly("own:both", "own:plain");
             assertThat(prefixed.admin().list("own:", 10)).containsExactly("own:both", "own:prefixed");
@@ -92,7 +92,7 @@ class RedisKeyPrefixTest {
         assertThat(waiter.admin().list("", 10)).containsExactly("a");
         held.closeAndWait(SOON);
         waiting.get(SOON.toSeconds(), TimeUnit.SECONDS).closeAndWait(SOON);
-        var unused = holder.readWrite("b").read().acquire(SOON);
+        var _ = holder.readWrite("b").read().acquire(SOON);
         assertThat(waiter.admin().readers().list("", 10)).containsExactly("b");
         assertThat(waiter.admin().readers().forceReleaseImmediately("b", "test"))
                 .isPresent();

@@ -10,11 +10,9 @@ import io.coordkit.testkit.lock.LockThreadsContract;
 import io.coordkit.testkit.lock.RedisResidue;
 import io.coordkit.testkit.server.Servers;
 import java.util.List;
-import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("virtual-threads")
 class RedisThreadsContractTest extends LockThreadsContract {
     @RegisterExtension
     static final BaseLine BASE_LINE =

@@ -69,7 +69,7 @@ class RedissonPipelineTest {
         server.command("CLIENT", "UNPAUSE");
 
         for (int i = 0; i < POOL; i++) {
-            var unused = redisson.getBlockingQueue("empty").takeAsync();
+            var _ = redisson.getBlockingQueue("empty").takeAsync();
         }
 
         Patiently.await(
@@ -100,7 +100,7 @@ class RedissonPipelineTest {
 
     private void countUntil(CompletableFuture<Void> end) {
         if (!end.isDone()) {
-            var unused = count().thenRun(() -> countUntil(end));
+            var _ = count().thenRun(() -> countUntil(end));
         }
     }
 }

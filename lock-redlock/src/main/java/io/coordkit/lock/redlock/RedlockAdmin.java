@@ -138,7 +138,7 @@ final class RedlockAdmin implements AdminBackend {
     private CompletionStage<Boolean> byMajority(Function<RedlockNode, CompletableFuture<List<Object>>> act) {
         QuorumCount quorumCount = new QuorumCount(backend.nodes().size());
         for (RedlockNode node : backend.nodes()) {
-            var unused = backend.withTimeout(act.apply(node)).whenComplete((reply, failure) -> {
+            var _ = backend.withTimeout(act.apply(node)).whenComplete((reply, failure) -> {
                 if (failure != null) {
                     quorumCount.unknown(node, RedisFailure.reason(failure));
                 } else if (((Number) reply.get(0)).intValue() == 1) {

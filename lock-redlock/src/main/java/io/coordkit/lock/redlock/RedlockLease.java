@@ -42,7 +42,7 @@ final class RedlockLease {
         QuorumCount quorumCount = new QuorumCount(numbers.length);
         for (int i = 0; i < numbers.length; i++) {
             int node = i;
-            var unused = round.keep(node, quorumCount).thenAcceptBoth(quorumCount.verdict(), (vote, refusal) -> {
+            var _ = round.keep(node, quorumCount).thenAcceptBoth(quorumCount.verdict(), (vote, refusal) -> {
                 if (vote == Vote.MISSING && refusal.isEmpty()) {
                     round.restore(node);
                 }
@@ -60,7 +60,7 @@ final class RedlockLease {
         QuorumCount quorumCount = new QuorumCount(numbers.length);
         for (int i = 0; i < numbers.length; i++) {
             RedlockNode node = backend.nodes().get(i);
-            var unused = backend.withTimeout(node.keep(request.keys(), request.vote(), POLL, request.ttl()))
+            var _ = backend.withTimeout(node.keep(request.keys(), request.vote(), POLL, request.ttl()))
                     .whenComplete((reply, failure) -> {
                         if (reply != null && NodeAnswer.code(reply) != 1) {
                             quorumCount.unknown(node, NodeAnswer.refusal(reply));
@@ -84,7 +84,7 @@ final class RedlockLease {
 
     private void repeatIfFailed(
             RedlockRequest request, RedlockNode node, CompletableFuture<?> release, long began, int attempt) {
-        var unused = release.whenComplete((reply, failure) -> {
+        var _ = release.whenComplete((reply, failure) -> {
             if (failure != null) {
                 SharedTimer.after(RETRIES.after(attempt), () -> repeat(request, node, began, attempt + 1));
             }
@@ -148,7 +148,7 @@ final class RedlockLease {
                 return;
             }
             RedlockNode node = backend.nodes().get(index);
-            var unused = backend.releasing(node.restore(request.keys(), vote, request.ttlMillis())
+            var _ = backend.releasing(node.restore(request.keys(), vote, request.ttlMillis())
                     .thenCompose(reply -> request.isAbandoned()
                             ? node.abandon(request.keys(), request.id())
                             : keepRestored(index, reply)));

@@ -151,7 +151,7 @@ final class RedlockLockBackend implements LockBackend {
         QuorumCount quorumCount = new QuorumCount(nodes().size());
         for (int i = 0; i < calls.size(); i++) {
             RedlockNode node = nodes().get(i);
-            var unused = withTimeout(calls.get(i)).whenComplete((reply, failure) -> {
+            var _ = withTimeout(calls.get(i)).whenComplete((reply, failure) -> {
                 if (failure == null) {
                     quorumCount.done();
                 } else {
@@ -169,7 +169,7 @@ final class RedlockLockBackend implements LockBackend {
     <T> CompletableFuture<T> releasing(CompletableFuture<T> call) {
         long number = releaseCount.incrementAndGet();
         releases.put(number, call);
-        var unused = call.whenComplete((answer, failure) -> releases.remove(number));
+        var _ = call.whenComplete((answer, failure) -> releases.remove(number));
         return call;
     }
 

@@ -229,7 +229,7 @@ final class RedlockNodes implements AutoCloseable {
         CompletableFuture<Void> reached = new CompletableFuture<>();
         AtomicInteger admitted = new AtomicInteger();
         attempts.forEach(attempt -> {
-            var unused = attempt.thenRun(() -> {
+            var _ = attempt.thenRun(() -> {
                 if (admitted.incrementAndGet() > attempts.size() / 2) {
                     reached.complete(null);
                 }

@@ -52,7 +52,7 @@ final class RedlockRenewals {
                             renewAndVote(node, all, request -> !request.isAbandoned() && !request.hasVoteOf(node)))
                     .handle((reply, failure) -> count(node, reply, failure)));
         }
-        var unused = CompletableFuture.allOf(missing.toArray(CompletableFuture<?>[]::new))
+        var _ = CompletableFuture.allOf(missing.toArray(CompletableFuture<?>[]::new))
                 .thenRun(() -> {
                     for (int i = 0; i < missing.size(); i++) {
                         voteAgain(i, missing.get(i).join());
@@ -124,7 +124,7 @@ final class RedlockRenewals {
                 .filter(request -> !request.isAbandoned())
                 .toList();
         if (!again.isEmpty()) {
-            var unused = renewAndVote(node, again, request -> true);
+            var _ = renewAndVote(node, again, request -> true);
         }
     }
 
@@ -142,7 +142,7 @@ final class RedlockRenewals {
                 .whenComplete((reply, failure) -> voting.stream()
                         .filter(RedlockRequest::isAbandoned)
                         .forEach(request -> {
-                            var unused = node.abandon(request.keys(), request.id());
+                            var _ = node.abandon(request.keys(), request.id());
                         }));
     }
 

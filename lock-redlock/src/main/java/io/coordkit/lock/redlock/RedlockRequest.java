@@ -186,7 +186,7 @@ final class RedlockRequest implements Candidacy {
             int node = i;
             CompletableFuture<List<Object>> vote = backend.nodes().get(i).vote(keys, id, value, ttlMillis(), yields);
             alsoAwait(i, vote);
-            var unused = backend.withTimeout(vote)
+            var _ = backend.withTimeout(vote)
                     .thenApply(reply -> backend.isLate(sentAt) ? LATE : NodeAnswer.of(reply))
                     .exceptionally(failure -> new NodeAnswer.Absent(RedisFailure.reason(failure)))
                     .thenAccept(answer -> {
@@ -240,7 +240,7 @@ final class RedlockRequest implements Candidacy {
         for (int i = 0; i < backend.nodes().size(); i++) {
             if (ballot.mayHaveVoted(i)) {
                 RedlockNode node = backend.nodes().get(i);
-                var unused = backend.releasing(afterEarlierCalls(i, () -> node.withdraw(keys, id + " " + value)));
+                var _ = backend.releasing(afterEarlierCalls(i, () -> node.withdraw(keys, id + " " + value)));
             }
         }
     }

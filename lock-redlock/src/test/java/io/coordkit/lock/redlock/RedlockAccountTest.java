@@ -128,10 +128,10 @@ class RedlockAccountTest {
         try (LockClient plain = open("", Map.of());
                 LockClient prefixed = open("", Map.of("key-prefix", "ckr"))) {
             for (String name : List.of("own:both", "own:plain")) {
-                var unused = plain.mutex(name).acquire(SOON);
+                var _ = plain.mutex(name).acquire(SOON);
             }
             for (String name : List.of("own:both", "own:prefixed")) {
-                var unused = prefixed.mutex(name).acquire(SOON);
+                var _ = prefixed.mutex(name).acquire(SOON);
             }
             assertThat(plain.admin().list("own:", 10)).containsExactly("own:both", "own:plain");
             assertThat(prefixed.admin().list("own:", 10)).containsExactly("own:both", "own:prefixed");

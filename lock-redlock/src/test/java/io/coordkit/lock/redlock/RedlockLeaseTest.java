@@ -63,7 +63,7 @@ class RedlockLeaseTest {
     @BeforeEach
     void createRequest() {
         request = backend.stand(name, TTL, () -> {});
-        var unused = sent();
+        var _ = sent();
     }
 
     @Test
@@ -117,7 +117,7 @@ class RedlockLeaseTest {
     void callsToSilentNode_blockItForOneTtlAtMost() throws Exception {
         join(request.request());
         keepOnAll(ofHours(1)); // so that the node knows the scripts
-        var unused = sent();
+        var _ = sent();
         String other = name + ":silent";
         Candidacy second = backend.stand(other, TTL, () -> {});
         NETWORKS.get(2).cut(true);

@@ -163,7 +163,7 @@ final class PostgreSqlRows extends LockRows {
      */
     private boolean releaseAndNotify(Statements sql, List<Object> arguments) throws SQLException {
         try {
-            var unused = sql.first(row -> true, text(RELEASE_AND_NOTIFY), arguments);
+            var _ = sql.first(row -> true, text(RELEASE_AND_NOTIFY), arguments);
             return true;
         } catch (SQLException e) {
             requireRefusal(e);

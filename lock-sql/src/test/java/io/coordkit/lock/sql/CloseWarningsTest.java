@@ -19,7 +19,7 @@ class CloseWarningsTest {
         try (CapturedLog log = new CapturedLog()) {
             try (LockClient client = SqlLocks.connect(database.url())) {
                 for (int i = 0; i < 20; i++) {
-                    var unused = client.mutex("unreleased:" + i).acquire(MAX_WAIT);
+                    var _ = client.mutex("unreleased:" + i).acquire(MAX_WAIT);
                 }
                 database.execute("ALTER TABLE coordkit_lock ADD CONSTRAINT no_release CHECK (holder <> '') NOT VALID");
             }

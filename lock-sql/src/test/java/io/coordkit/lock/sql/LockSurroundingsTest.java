@@ -52,7 +52,7 @@ class LockSurroundingsTest {
                     return new SqlLockBackend(surroundings.open(LockSurroundingsTest::open));
                 }
 
-                /** The table has no other locks. */
+                // The table has no other locks.
                 @Override
                 protected void loseFromStore(String name) {
                     surroundings.execute("DELETE FROM coordkit_lock");

@@ -7,7 +7,6 @@ import io.coordkit.testkit.server.Servers;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("virtual-threads")
 @Tag("extended")
 class PostgreSqlThreadsContractTest extends LockThreadsContract {
     @RegisterExtension

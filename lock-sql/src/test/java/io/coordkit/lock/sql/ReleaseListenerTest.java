@@ -100,7 +100,7 @@ class ReleaseListenerTest {
             visible.add(type.getProtectionDomain().getCodeSource().getLocation());
         }
         URL script = LockRows.class.getResource("tables/postgresql/R__coordkit_lock_sql_001.sql");
-        visible.add(new URL(script, "../../../../../../"));
+        visible.add(script.toURI().resolve("../../../../../../").toURL());
         try (URLClassLoader application =
                         new URLClassLoader(visible.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
                 LockBackend holding = database.open();

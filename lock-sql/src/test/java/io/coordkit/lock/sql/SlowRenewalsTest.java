@@ -73,8 +73,7 @@ class SlowRenewalsTest {
             isBurst.set(true);
             try {
                 for (int i = 0; i < 100; i++) {
-                    var unused =
-                            backend.stand("lock-" + i, Requests.TTL, () -> {}).requestOnce();
+                    var _ = backend.stand("lock-" + i, Requests.TTL, () -> {}).requestOnce();
                 }
                 Patiently.await(
                         "the requests have their connections",

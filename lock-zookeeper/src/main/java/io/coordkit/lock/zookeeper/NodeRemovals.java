@@ -35,7 +35,7 @@ final class NodeRemovals {
     }
 
     private void run(Supplier<CompletableFuture<?>> attempt, int failures, CompletableFuture<Void> done) {
-        var unused = attempt.get().whenComplete((result, failure) -> {
+        var _ = attempt.get().whenComplete((result, failure) -> {
             if (failure == null) {
                 done.complete(null);
             } else if (curatorClosed.getAsBoolean()) {

@@ -114,7 +114,7 @@ class QueueEntry {
             throw withdrawBecause("its node " + node.path(own.name()) + " was deleted by another client");
         }
         node.own(queue).stream().filter(each -> !each.equals(own.name())).forEach(duplicate -> {
-            var unused = backend.calls().deleteGuaranteed(node.path(duplicate));
+            var _ = backend.calls().deleteGuaranteed(node.path(duplicate));
         });
         node.duplicatesDeleted();
         return predecessor(own.name(), queue)
@@ -139,7 +139,7 @@ class QueueEntry {
     }
 
     private IllegalStateException withdrawBecause(String why) {
-        var unused = withdraw();
+        var _ = withdraw();
         return new IllegalStateException(why);
     }
 
@@ -265,7 +265,7 @@ class QueueEntry {
                 .keepFor(heldFor())
                 .thenAccept(renewal -> {
                     if (renewal instanceof Renewal.Extended) {
-                        var unused = withdraw(); // its node is replaced
+                        var _ = withdraw(); // its node is replaced
                     }
                 });
     }
@@ -318,13 +318,12 @@ class QueueEntry {
     }
 
     private void removeNodeAfterWrites() {
-        var unused =
-                node.forbidCreation().thenCompose(ignored -> writes()).whenComplete((settled, failure) -> removeNode());
+        var _ = node.forbidCreation().thenCompose(ignored -> writes()).whenComplete((settled, failure) -> removeNode());
     }
 
     private void removeNode() {
         // A failure means that the Curator client is closed. ZooKeeper has then deleted the nodes of its session.
-        var unused = backend.removals().untilDone(this::removeNodeOnce).whenComplete((done, failure) -> {
+        var _ = backend.removals().untilDone(this::removeNodeOnce).whenComplete((done, failure) -> {
             gone.complete(null);
             backend.remove(this);
         });

@@ -198,7 +198,7 @@ final class QueueNode {
         if (attempt == 2) {
             // The entry is created without waiting for this answer, to save a round trip. If the queue's parents are
             // also missing, the queue may be created too late for the entry. The next attempt then waits.
-            var unused = createQueue();
+            var _ = createQueue();
         }
         boolean queueWasMissing = attempt > 1;
         CompletableFuture<CuratorEvent> creating =

@@ -238,7 +238,7 @@ final class ZooKeeperLockBackend implements LockBackend {
 
     private static <T> CompletableFuture<T> limited(CompletableFuture<T> answer, CallTimeouts limit) {
         CompletableFuture<T> copy = new CompletableFuture<>();
-        var unused = answer.whenComplete((value, failure) -> {
+        var _ = answer.whenComplete((value, failure) -> {
             if (failure == null) {
                 copy.complete(value);
             } else {
@@ -262,12 +262,12 @@ final class ZooKeeperLockBackend implements LockBackend {
         List<CompletableFuture<?>> leases = new ArrayList<>();
         for (QueueEntry entry : entries) {
             if (entry.heldFor().isZero()) {
-                var unused = entry.withdraw();
+                var _ = entry.withdraw();
             } else {
                 leases.add(entry.outliveSession());
             }
         }
-        var unused = withTimeout(CompletableFuture.allOf(leases.toArray(CompletableFuture<?>[]::new)))
+        var _ = withTimeout(CompletableFuture.allOf(leases.toArray(CompletableFuture<?>[]::new)))
                 .exceptionally(failure -> null)
                 .join();
         Duration held = entries.stream()
@@ -283,7 +283,7 @@ final class ZooKeeperLockBackend implements LockBackend {
 
     private void endSession() {
         for (QueueEntry entry : entries) {
-            var unused = entry.withdraw();
+            var _ = entry.withdraw();
         }
         onClose.run();
     }

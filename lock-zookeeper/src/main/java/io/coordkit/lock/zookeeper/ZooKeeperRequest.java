@@ -95,7 +95,7 @@ final class ZooKeeperRequest implements Candidacy {
             return current;
         }
         if (current != null) {
-            var unused = current.withdraw();
+            var _ = current.withdraw();
         }
         QueueEntry next = newEntry.get();
         entry = next;
@@ -123,7 +123,7 @@ final class ZooKeeperRequest implements Candidacy {
         }
         return backend.withTimeout(leased.keepFor(time)).thenApply(renewal -> {
             if (renewal instanceof Renewal.Extended) {
-                var unused = current.withdraw(); // its node is replaced
+                var _ = current.withdraw(); // its node is replaced
             }
             return renewal;
         });

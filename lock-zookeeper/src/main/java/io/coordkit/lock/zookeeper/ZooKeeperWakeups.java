@@ -45,7 +45,7 @@ final class ZooKeeperWakeups implements CuratorWatcher, ConnectionStateListener 
             all.add(wake);
             return all;
         });
-        var unused = calls.watch(path, this).whenComplete((event, failure) -> {
+        var _ = calls.watch(path, this).whenComplete((event, failure) -> {
             if (failure != null || code(event) != Code.OK) {
                 if (failure == null && code(event) == Code.NONODE) {
                     fire(path); // deleted before the watch was set

@@ -53,7 +53,7 @@ class FirstRequestsTest {
             Candidacy request = backend.stand("repeated", SESSION, () -> {});
             server.pause();
             for (int i = 0; i < 2; i++) {
-                var unused = request.request();
+                var _ = request.request();
             }
             server.resume();
             Patiently.await(

@@ -31,7 +31,7 @@ class FreeQueuesTest {
     }
 
     private void useMutex(Node entry) {
-        var unused = isFirst(entry);
+        var _ = isFirst(entry);
         queues.deleted(QUEUE, entry, true);
     }
 
@@ -59,7 +59,7 @@ class FreeQueuesTest {
         useMutex();
         for (int i = 0; i < 50; i++) {
             Node other = entry(i, 102 + 2 * i);
-            var unused = queues.created("/other", other, false);
+            var _ = queues.created("/other", other, false);
             queues.deleted("/other", other, false);
         }
         assertThat(isFirst(entry(11, 202))).isTrue();
@@ -68,7 +68,7 @@ class FreeQueuesTest {
     @Test
     void nextNumberAfterWaitingInVain_isNotFirst() {
         Node waiter = entry(10, 100);
-        var unused = isFirst(waiter);
+        var _ = isFirst(waiter);
         queues.deleted(QUEUE, waiter, false);
         assertThat(isFirst(entry(11, 102))).isFalse();
     }
@@ -76,7 +76,7 @@ class FreeQueuesTest {
     @Test
     void nextNumberBeforeTheRelease_isNotFirst() {
         Node holder = entry(10, 100);
-        var unused = isFirst(holder);
+        var _ = isFirst(holder);
         assertThat(isFirst(entry(11, 101))).isFalse();
         queues.deleted(QUEUE, holder, true);
         assertThat(isFirst(entry(12, 103))).isFalse();

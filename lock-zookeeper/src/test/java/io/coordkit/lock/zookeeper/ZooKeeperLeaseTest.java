@@ -112,7 +112,7 @@ class ZooKeeperLeaseTest {
     void lateCall_doesNotUndoTheNextOne() throws Exception {
         answer(holder.keepFor(ofHours(1)));
         proxy.cut();
-        var unused = holder.keepFor(ofSeconds(30));
+        var _ = holder.keepFor(ofSeconds(30));
         CompletionStage<Renewal> next = holder.keepFor(ofHours(2));
         proxy.mend();
         assertThat(answer(next)).isInstanceOf(Renewal.Extended.class);

@@ -85,7 +85,7 @@ class ZooKeeperLostReplyTest {
         try (LockBackend backend = backend()) {
             Candidacy mine = requestInExistingQueue(backend, "given up");
             createWithLostReply(mine, "given up");
-            var unused = mine.abandon();
+            var _ = mine.abandon();
             proxy.resetConnections();
             Patiently.await("it is gone", () -> Nodes.queue(admin, "given up").isEmpty());
             answer(mine.abandon());
@@ -178,7 +178,7 @@ class ZooKeeperLostReplyTest {
     /** The node that the server has created for the request, whose reply is lost. */
     private String createWithLostReply(Candidacy request, String name) throws Exception {
         proxy.loseReplies();
-        var unused = request.request();
+        var _ = request.request();
         Patiently.await("the node is there", () -> Nodes.queue(admin, name).size() == 1);
         return Nodes.queue(admin, name).get(0);
     }

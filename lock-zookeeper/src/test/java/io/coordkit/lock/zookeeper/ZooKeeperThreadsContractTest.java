@@ -20,7 +20,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.RegisterExtension;
 
-@Tag("virtual-threads")
 @Tag("platform")
 class ZooKeeperThreadsContractTest extends LockThreadsContract {
     @RegisterExtension

@@ -51,7 +51,7 @@ final class Audit {
                 .flatMap(history -> history.events().stream())
                 .filter(event -> event.action() == Action.ORDERED)
                 .flatMap(event -> IdRange.parse(event.detail()).map(ids -> new Lines(ids, event.transfer())))
-                .sorted(Comparator.comparing(lines -> lines.ids().first()))
+                .sorted(Comparator.comparingLong(lines -> lines.ids().first()))
                 .toList();
         for (int i = 1; i < ascending.size(); i++) {
             Lines lower = ascending.get(i - 1);

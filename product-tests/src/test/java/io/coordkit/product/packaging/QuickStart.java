@@ -46,7 +46,7 @@ record QuickStart(String name, String dependencies, String program, String outpu
     /** Returns the program with a new server in place of each address. */
     String programOn(Supplier<String> newAddress) {
         assertThat(ADDRESS.matcher(program).replaceAll("")).doesNotContain("localhost", "127.0.0.1");
-        return ADDRESS.matcher(program).replaceAll((MatchResult unused) -> Matcher.quoteReplacement(newAddress.get()));
+        return ADDRESS.matcher(program).replaceAll((MatchResult _) -> Matcher.quoteReplacement(newAddress.get()));
     }
 
     /**

@@ -51,6 +51,7 @@ final class PooledShop implements AutoCloseable {
         execute(observer, "CREATE TABLE stock AS SELECT 0 AS n; CREATE TABLE journal ()");
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
     DataSource source(Access access) {
         return access == Access.BARE
                 ? pool

@@ -107,7 +107,7 @@ final class ShopProcess {
         for (Call call : Call.values()) {
             boolean isSale = call == Call.SALE;
             for (int worker = 0; worker < (isSale ? SELLERS : 1); worker++) {
-                var unused = load.scheduleWithFixedDelay(
+                var _ = load.scheduleWithFixedDelay(
                         () -> make(call, "worker"), worker * 250L, isSale ? 100 : 2_000, TimeUnit.MILLISECONDS);
             }
         }

@@ -216,6 +216,10 @@ class WakeUpsTest {
 
     @Test
     void signal_wakesItsSaga() throws Exception {
+        wakeSagaBySignal();
+    }
+
+    private void wakeSagaBySignal() throws Exception {
         assertArrives(id -> {
             startWaiting(id);
             sender.sagas().signal(id, PAID, "9");
@@ -224,7 +228,7 @@ class WakeUpsTest {
 
     @Test
     void locksSagasAndMessages_shareOneListener_andNoOtherThreadStays() throws Exception {
-        signal_wakesItsSaga();
+        wakeSagaBySignal();
         CompletableFuture<Hold> next;
         try (Hold held = sender.locks().mutex("a").acquire(MAX_WAIT)) {
             next = receiver.locks().mutex(held.name()).acquireAsync(MAX_WAIT.multipliedBy(3));

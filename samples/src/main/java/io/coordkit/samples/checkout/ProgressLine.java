@@ -11,7 +11,7 @@ import me.tongfei.progressbar.ProgressBarStyle;
 final class ProgressLine implements AutoCloseable {
     private static final int TERMINAL_INTERVAL_MILLIS = 200;
     private static final int LOG_INTERVAL_MILLIS = 3_000;
-    /** The launcher sets this property, because Java 17 and 22 have different ways to detect a terminal. */
+    /** The launcher sets this property, because Java has no console if only the output is a terminal. */
     private static final String TERMINAL = "coordkit.samples.terminal";
 
     private static final int WIDTH = 100;

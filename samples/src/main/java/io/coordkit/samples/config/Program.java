@@ -41,8 +41,8 @@ public final class Program {
 
     private static int run(CommandLine cli, Configuration configuration, String... args) {
         cli.setParameterExceptionHandler(
-                (e, unused) -> refuse(e.getCommandLine(), configuration.explain(e.getMessage() + "; see --help")));
-        cli.setExecutionExceptionHandler((e, at, unused) -> {
+                (e, _) -> refuse(e.getCommandLine(), configuration.explain(e.getMessage() + "; see --help")));
+        cli.setExecutionExceptionHandler((e, at, _) -> {
             if (e instanceof CoordException) {
                 return refuse(at, configuration.explain(String.valueOf(e.getMessage())));
             }

@@ -65,7 +65,7 @@ final class ServiceResolver extends NameResolver {
             return;
         }
         if (!latest.addresses().isEmpty()) {
-            var unused = channel.onResult2(ResolutionResult.newBuilder()
+            var _ = channel.onResult2(ResolutionResult.newBuilder()
                     .setAddressesOrError(StatusOr.fromValue(latest.addresses().entrySet().stream()
                             .map(address ->
                                     new EquivalentAddressGroup(address.getValue(), attributes(address.getKey())))

@@ -63,7 +63,7 @@ public final class Certificates implements AutoCloseable {
             certificates.close();
             throw e;
         }
-        var unused = certificates.thread.scheduleWithFixedDelay(
+        var _ = certificates.thread.scheduleWithFixedDelay(
                 certificates::readAgain, every.toMillis(), every.toMillis(), TimeUnit.MILLISECONDS);
         return certificates;
     }

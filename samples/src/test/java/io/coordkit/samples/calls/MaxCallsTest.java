@@ -55,7 +55,7 @@ class MaxCallsTest {
                 answer();
                 Patiently.await("the first call has its answer", MAX_WAIT, first::isDone);
                 Patiently.await("another call runs", MAX_WAIT, () -> {
-                    var unused = OrderServiceGrpc.newFutureStub(channel)
+                    var _ = OrderServiceGrpc.newFutureStub(channel)
                             .listProducts(ListProductsRequest.getDefaultInstance());
                     return !running.isEmpty();
                 });

@@ -40,7 +40,7 @@ final class Customers implements AutoCloseable {
         this.client = client;
         this.prefix = prefix;
         for (int thread = 0; thread < THREADS; thread++) {
-            var unused = threads.scheduleWithFixedDelay(this::order, 0, PAUSE.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = threads.scheduleWithFixedDelay(this::order, 0, PAUSE.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 

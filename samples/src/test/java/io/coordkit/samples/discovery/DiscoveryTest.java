@@ -77,7 +77,7 @@ class DiscoveryTest {
         int before = one.calls();
         int beforeTwo = two.calls();
         IntStream.range(0, SOME).forEach(call -> {
-            var unused = HealthGrpc.newBlockingStub(channel)
+            var _ = HealthGrpc.newBlockingStub(channel)
                     .withWaitForReady()
                     .withDeadlineAfter(MAX_WAIT.toSeconds(), TimeUnit.SECONDS)
                     .check(HealthCheckRequest.getDefaultInstance());

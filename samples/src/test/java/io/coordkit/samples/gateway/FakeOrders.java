@@ -43,7 +43,7 @@ final class FakeOrders extends OrderServiceGrpc.OrderServiceImplBase implements 
         String id = headers.get(REQUEST_ID);
         lastRequestId = id;
         if (WAIT.equals(id)) {
-            var unused = end.thenRun(() -> call.close(Status.UNAVAILABLE, new Metadata()));
+            var _ = end.thenRun(() -> call.close(Status.UNAVAILABLE, new Metadata()));
             return new ServerCall.Listener<>() {};
         }
         for (Status.Code code : Status.Code.values()) {

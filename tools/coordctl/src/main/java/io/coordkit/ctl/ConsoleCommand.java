@@ -47,7 +47,7 @@ final class ConsoleCommand implements Subcommand {
         }
         ApplicationIdentity identity = identity(call);
         CountDownLatch stopped = new CountDownLatch(1);
-        var unused = call.closeLater(StopSignal.watch()).received().thenRun(stopped::countDown);
+        var _ = call.closeLater(StopSignal.watch()).received().thenRun(stopped::countDown);
         try (ConsoleServer server = ConsoleServer.start(identity, sections, port, !actions, call.operator())) {
             if (data) {
                 server.showData();

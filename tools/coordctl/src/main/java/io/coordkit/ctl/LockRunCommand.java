@@ -155,7 +155,7 @@ final class LockRunCommand implements Subcommand {
             return mutex.tryAcquire();
         }
         CompletableFuture<Hold> request = mutex.acquireAsync(wait);
-        var unused = stop.received().thenRun(() -> request.cancel(false));
+        var _ = stop.received().thenRun(() -> request.cancel(false));
         try {
             return Optional.of(request.get());
         } catch (CancellationException e) {

@@ -2,7 +2,6 @@ package io.coordkit.ctl;
 
 import static io.coordkit.ctl.TxnShop.LONG;
 import static io.coordkit.ctl.TxnShop.await;
-import static io.coordkit.ctl.TxnShop.values;
 import static io.coordkit.txn.spi.Operation.CONFIRM;
 import static io.coordkit.txn.spi.Operation.TRY;
 import static org.assertj.core.api.Assertions.assertThat;
@@ -97,8 +96,7 @@ abstract class BranchCases {
             return participant.call(call);
         });
         opened.addLast(participant::close);
-        var unused =
-                kit.tcc().begin("order").timeout(LONG).run(tx -> tx.enlist(TxnShop.type("card"), new byte[] {'a'}));
+        var _ = kit.tcc().begin("order").timeout(LONG).run(tx -> tx.enlist(TxnShop.type("card"), new byte[] {'a'}));
         await("the mark", () -> !kit.tcc().admin().needingAttention(1).isEmpty());
         return kit;
     }
@@ -130,7 +128,8 @@ abstract class BranchCases {
     }
 
     Ctl listed() {
-        assertThat(values(ctl(kind + " ls --state attention -o json"), "id")).containsExactly("order/1");
+        assertThat(TxnShop.values(ctl(kind + " ls --state attention -o json"), "id"))
+                .containsExactly("order/1");
         Ctl shown = ctl(kind + " show order/1").expect(ExitCode.DONE);
         assertThat(shown.out())
                 .contains(Runbook.ofBranch(kind.equals("outside")).see());

@@ -2,7 +2,6 @@ package io.coordkit.ctl;
 
 import static io.coordkit.ctl.TxnShop.await;
 import static io.coordkit.ctl.TxnShop.execute;
-import static io.coordkit.ctl.TxnShop.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.Coordkit;
@@ -63,22 +62,22 @@ class InDoubtCommandTest {
             try {
                 await("the prepared branch", () -> !ours(ExitCode.DONE).out().isEmpty());
                 Ctl undecided = ours(ExitCode.DONE);
-                assertThat(values(undecided, "database")).containsExactly("orders");
-                assertThat(values(undecided, "log says")).containsExactly("undecided");
+                assertThat(TxnShop.values(undecided, "database")).containsExactly("orders");
+                assertThat(TxnShop.values(undecided, "log says")).containsExactly("undecided");
 
-                commitInLog(values(undecided, "branch").get(0));
-                assertThat(values(ours(ExitCode.DONE), "log says")).containsExactly("commit");
+                commitInLog(TxnShop.values(undecided, "branch").get(0));
+                assertThat(TxnShop.values(ours(ExitCode.DONE), "log says")).containsExactly("commit");
                 commitInLog("of-another-run");
-                assertThat(values(ours(ExitCode.DONE), "log says")).containsExactly("roll back");
+                assertThat(TxnShop.values(ours(ExitCode.DONE), "log says")).containsExactly("roll back");
                 execute(log, "DELETE FROM coordkit_txn_log WHERE gid = '" + gid + "'");
                 shop.ctl("txn", "force", gid, "--abort", "--reason=x").expect(ExitCode.DONE);
-                assertThat(values(ours(ExitCode.DONE), "log says")).containsExactly("roll back");
+                assertThat(TxnShop.values(ours(ExitCode.DONE), "log says")).containsExactly("roll back");
 
                 String otherLog = Store.H2.create();
                 new TxnShop().with("tcc", otherLog).start().close();
                 shop.with("two-phase", otherLog).set("two-phase.databases.lost.jdbc-url", "jdbc:h2:" + empty + "/x");
                 Ctl foreign = ours(ExitCode.CALLED_WRONGLY);
-                assertThat(values(foreign, "log says")).containsExactly("not its log");
+                assertThat(TxnShop.values(foreign, "log says")).containsExactly("not its log");
                 assertThat(foreign.err()).contains("Database 'lost'");
             } finally {
                 shop.vote.complete(new BranchReply.Done());

@@ -3,7 +3,6 @@ package io.coordkit.ctl;
 import static io.coordkit.ctl.TxnShop.LONG;
 import static io.coordkit.ctl.TxnShop.await;
 import static io.coordkit.ctl.TxnShop.execute;
-import static io.coordkit.ctl.TxnShop.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.Coordkit;
@@ -106,7 +105,7 @@ class InDoubtEndCommandTest {
                 .lines()
                 .filter(line -> line.contains(start))
                 .collect(Collectors.joining());
-        return values(new Ctl(ExitCode.DONE, ours, ""), field);
+        return TxnShop.values(new Ctl(ExitCode.DONE, ours, ""), field);
     }
 
     private Ctl end(String id, String... options) {

@@ -1,6 +1,5 @@
 package io.coordkit.ctl;
 
-import static io.coordkit.ctl.TxnShop.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.console.internal.outbox.MessageSection;
@@ -20,7 +19,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("extended")
 class MessageCommandsTest {
     private static List<String> ids(SagaShop shop, String options) {
-        return values(shop.ctl(("message ls -o json " + options).split(" ", 0)).expect(ExitCode.DONE), "id");
+        return TxnShop.values(
+                shop.ctl(("message ls -o json " + options).split(" ", 0)).expect(ExitCode.DONE), "id");
     }
 
     @ParameterizedTest
@@ -70,7 +70,7 @@ class MessageCommandsTest {
     void skipWithARevision_outlastsARepeatOfTheSameFailure() throws SQLException {
         try (SagaShop shop = new SagaShop(TxnShop.Store.POSTGRESQL.create())) {
             String poison = shop.blocked("a", "poison");
-            String revision = values(shop.ctl("message", "show", poison, "-o", "json"), "revision")
+            String revision = TxnShop.values(shop.ctl("message", "show", poison, "-o", "json"), "revision")
                     .get(0);
             shop.ctl("message", "retry", poison).expect(ExitCode.DONE);
             TxnShop.await(

@@ -1,6 +1,5 @@
 package io.coordkit.ctl;
 
-import static io.coordkit.ctl.TxnShop.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.console.internal.LiveSections;
@@ -25,7 +24,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 @Tag("extended")
 class SagaCommandsTest {
     private static List<String> ids(SagaShop shop, String options) {
-        return values(shop.ctl(("saga ls -o json " + options).split(" ", 0)).expect(ExitCode.DONE), "id");
+        return TxnShop.values(
+                shop.ctl(("saga ls -o json " + options).split(" ", 0)).expect(ExitCode.DONE), "id");
     }
 
     @ParameterizedTest
@@ -48,7 +48,7 @@ class SagaCommandsTest {
                             .err())
                     .contains("cannot be undone");
             shop.ctl("saga", "abandon", "a", "--reason=x", "--if-revision=old").expect(ExitCode.BUSY);
-            String revision = values(shop.ctl("saga", "show", "a", "-o", "json"), "revision")
+            String revision = TxnShop.values(shop.ctl("saga", "show", "a", "-o", "json"), "revision")
                     .get(0);
             shop.ctl("saga", "abandon", "a", "--reason=by hand", "--operator=ada", "--if-revision", revision)
                     .expect(ExitCode.DONE);

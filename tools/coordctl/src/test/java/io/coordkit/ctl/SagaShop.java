@@ -81,7 +81,7 @@ final class SagaShop implements AutoCloseable {
     /** Starts a saga, and waits until it has stopped in this step. */
     void stuck(Saga<String> saga, String id, String step) {
         down.add(step);
-        var unused = kit.sagas().start(saga, id, TxnShop.PAYLOAD);
+        var _ = kit.sagas().start(saga, id, TxnShop.PAYLOAD);
         await(id, SagaDetails::needsAttention);
     }
 
@@ -89,7 +89,7 @@ final class SagaShop implements AutoCloseable {
     void waiting(String id) {
         Saga<String> invoice = Saga.named("invoice", 1, Codec.text())
                 .then(SagaStep.signal(SagaSignal.named("paid", Codec.text()), Duration.ofDays(1)));
-        var unused = kit.sagas().register(invoice).start(invoice, id, TxnShop.PAYLOAD);
+        var _ = kit.sagas().register(invoice).start(invoice, id, TxnShop.PAYLOAD);
         await(id, saga -> saga.waitsFor().isPresent());
     }
 

@@ -3,7 +3,6 @@ package io.coordkit.ctl;
 import static io.coordkit.ctl.TxnShop.LONG;
 import static io.coordkit.ctl.TxnShop.await;
 import static io.coordkit.ctl.TxnShop.execute;
-import static io.coordkit.ctl.TxnShop.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.Coordkit;
@@ -89,7 +88,7 @@ class StuckPreparedBranchesTest {
                 .lines()
                 .filter(line -> line.contains(gid))
                 .collect(Collectors.joining());
-        return values(new Ctl(ExitCode.DONE, ours, ""), field);
+        return TxnShop.values(new Ctl(ExitCode.DONE, ours, ""), field);
     }
 
     private static List<String> items(String url) {

@@ -2,7 +2,6 @@ package io.coordkit.ctl;
 
 import static io.coordkit.ctl.TxnShop.LONG;
 import static io.coordkit.ctl.TxnShop.await;
-import static io.coordkit.ctl.TxnShop.values;
 import static io.coordkit.txn.spi.Operation.CANCEL;
 import static io.coordkit.txn.spi.Operation.CONFIRM;
 import static io.coordkit.txn.spi.Operation.TRY;
@@ -179,7 +178,8 @@ class StuckReservationsTest extends BranchCases {
         Coordkit kit = stuck(warehouse(Store.H2, CONFIRM), CONFIRM);
         byHand("UPDATE stock SET available = 1, reserved = 0");
         refusedAfter(kit, "DELETE FROM coordkit_tcc_guard", "no try to confirm");
-        assertThat(values(ctl("txn ls --state attention -o json"), "gid")).containsExactly("order");
+        assertThat(TxnShop.values(ctl("txn ls --state attention -o json"), "gid"))
+                .containsExactly("order");
 
         byHand(take(TRY), put(CONFIRM));
         follow(ctl("txn show order"), "fit the decision by hand");
@@ -267,8 +267,7 @@ class StuckReservationsTest extends BranchCases {
                         call.operation() == TRY
                                 ? new BranchReply.Done()
                                 : new BranchReply.Refused(code, "rolled back")));
-        var unused =
-                kit.twoPhase().begin("order").timeout(LONG).run(tx -> tx.enlist(TxnShop.type("card"), new byte[1]));
+        var _ = kit.twoPhase().begin("order").timeout(LONG).run(tx -> tx.enlist(TxnShop.type("card"), new byte[1]));
         await("the mark", () -> !kit.twoPhase().admin().needingAttention(1).isEmpty());
         assertThat(ctl("txn ls --state attention").out()).contains("order");
 

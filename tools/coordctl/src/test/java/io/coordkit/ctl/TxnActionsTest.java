@@ -2,7 +2,6 @@ package io.coordkit.ctl;
 
 import static io.coordkit.ctl.TxnShop.await;
 import static io.coordkit.ctl.TxnShop.awaitState;
-import static io.coordkit.ctl.TxnShop.values;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
@@ -77,7 +76,7 @@ class TxnActionsTest {
                     .contains("A decision cannot be changed", "force order-2 --commit");
             shop.ctl("txn", "force", "order-2", "--commit", "--reason=x", "--if-version=old")
                     .expect(ExitCode.BUSY);
-            String version = values(shop.ctl("txn", "show", "order-2", "-o", "json"), "version")
+            String version = TxnShop.values(shop.ctl("txn", "show", "order-2", "-o", "json"), "version")
                     .get(0);
             shop.ctl("txn", "force", "order-2", "--commit", "--reason=票 7", "--operator=ann", "--if-version=" + version)
                     .expect(ExitCode.DONE);

@@ -2,7 +2,6 @@ package io.coordkit.ctl;
 
 import static io.coordkit.ctl.TxnShop.awaitState;
 import static io.coordkit.ctl.TxnShop.execute;
-import static io.coordkit.ctl.TxnShop.values;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.Coordkit;
@@ -50,7 +49,7 @@ class TxnReadingTest {
     private final TxnShop shop = new TxnShop();
 
     private List<String> gids(String options) {
-        return values(
+        return TxnShop.values(
                 shop.ctl(("-o json txn ls " + options).strip().split(" ", -1)).expect(ExitCode.DONE), "gid");
     }
 
@@ -155,7 +154,7 @@ class TxnReadingTest {
         shop.set("two-phase.lease", "PT1M");
         try (Coordkit kit = shop.start()) {
             shop.stuck(kit, "order-1", "stock");
-            var unused = kit.twoPhase()
+            var _ = kit.twoPhase()
                     .begin("move-1")
                     .timeout(TxnShop.LONG)
                     .run(tx -> tx.enlist(TxnShop.type("bank"), new byte[1]));

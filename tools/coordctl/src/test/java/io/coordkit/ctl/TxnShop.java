@@ -139,7 +139,7 @@ final class TxnShop implements BranchEndpoint {
     void order(Coordkit kit, String gid) {
         await("the decision of " + gid, () -> {
             try {
-                var unused = kit.tcc().begin(gid).timeout(LONG).run(tx -> {
+                var _ = kit.tcc().begin(gid).timeout(LONG).run(tx -> {
                     boolean isStockLast = down.contains("stock");
                     tx.enlist(type(isStockLast ? "bank" : "stock"), PAYLOAD.getBytes(UTF_8));
                     return tx.enlist(type(isStockLast ? "stock" : "bank"), PAYLOAD.getBytes(UTF_8));

@@ -264,7 +264,7 @@ final class InDoubtScan {
         // Needs no hash: the guard row of a prepared branch keeps every other request from being prepared.
         Inquiry inquiry = new Inquiry(xid.gid(), policy.branchId(xid), origin).about(policy.sentName(xid), "");
         if (asked.add(xid)) {
-            var unused = inquiries
+            var _ = inquiries
                     .ask(inquiry)
                     .whenCompleteAsync((reply, failure) -> settle(xid, origin.home(), reply, failure), settling);
         }

@@ -285,7 +285,7 @@ final class ThreePhaseBranches implements AutoCloseable {
                         e.getMessage());
             }
         } finally {
-            var unused = asked.whenComplete(
+            var _ = asked.whenComplete(
                     (all, failure) -> scheduler.schedule(askEvery, () -> threads.execute(this::askForDecisions)));
         }
     }

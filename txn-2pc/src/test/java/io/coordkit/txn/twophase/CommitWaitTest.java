@@ -117,7 +117,7 @@ class CommitWaitTest extends TwoPhaseFixture {
     void interrupt_endsTheWait_andStaysSet() throws Exception {
         TwoPhase coordinator = open(patient());
         Thread caller = Thread.currentThread();
-        var unused = commitArrives.thenRun(caller::interrupt);
+        var _ = commitArrives.thenRun(caller::interrupt);
 
         Outcome<String> outcome = run(coordinator);
 

@@ -25,31 +25,14 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LastResourceInterruptTest extends LastResourceFixture {
     private static final Duration ONLY_AT_START = Duration.ofHours(1);
     private static final Duration PROMPTLY = MAX_WAIT.dividedBy(2);
-    private static final int FIRST_WITH_VIRTUAL_THREADS = 21;
-
-    /** An older Java has only the name of the group, by which Coordkit detects such a thread. */
-    private static Thread startVirtual(Runnable task) throws ReflectiveOperationException {
-        if (Runtime.version().feature() >= FIRST_WITH_VIRTUAL_THREADS) {
-            return (Thread)
-                    Thread.class.getMethod("startVirtualThread", Runnable.class).invoke(null, task);
-        }
-        Thread thread = new Thread(new ThreadGroup("VirtualThreads"), task);
-        thread.start();
-        return thread;
-    }
 
     /** The transaction's timeout is longer than any wait of these tests, so only the interrupt can end it. */
     private static FutureTask<Outcome<String>> transaction(TwoPhase coordinator, TwoPhaseBody<String> body) {
         return new FutureTask<>(() -> coordinator.begin("a").timeout(MAX_WAIT).run(body));
     }
 
-    private static Thread start(Runnable task, boolean isVirtual) throws ReflectiveOperationException {
-        if (isVirtual) {
-            return startVirtual(task);
-        }
-        Thread thread = new Thread(task);
-        thread.start();
-        return thread;
+    private static Thread start(Runnable task, boolean isVirtual) {
+        return (isVirtual ? Thread.ofVirtual() : Thread.ofPlatform()).start(task);
     }
 
     private static void interruptAndAssertAbort(Thread caller, FutureTask<?> outcome) {

@@ -217,7 +217,7 @@ class MySqlLastResourceTest extends MySqlLastResourceFixture {
                 "CREATE TABLE attempt (gid TEXT) ENGINE=MyISAM", // a failed insert leaves its row here
                 "CREATE TRIGGER attempt BEFORE INSERT ON coordkit_txn_log FOR EACH ROW INSERT INTO attempt VALUES (NEW.gid)");
 
-        Future<Outcome<String>> unused = LastResourceFixture.inBackground(() -> coordinator
+        Future<Outcome<String>> _ = LastResourceFixture.inBackground(() -> coordinator
                 .begin("a")
                 .timeout(LEASE)
                 .run(tx -> both("again").run(tx) + tx.enlist(raw("remote"), new byte[0])));
@@ -255,7 +255,7 @@ class MySqlLastResourceTest extends MySqlLastResourceFixture {
         assertCommitted(coordinator.begin("connect").timeout(LEASE).run(both("connect")), true);
         open(builder().scanEvery(Duration.ofMillis(200)));
 
-        Future<Outcome<String>> unused = LastResourceFixture.inBackground(() -> coordinator
+        Future<Outcome<String>> _ = LastResourceFixture.inBackground(() -> coordinator
                 .begin(shop.name())
                 .timeout(LEASE)
                 .run(tx -> both("a").run(tx) + tx.enlist(raw("remote"), new byte[0])));

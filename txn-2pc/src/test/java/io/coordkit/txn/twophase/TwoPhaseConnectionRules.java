@@ -150,7 +150,7 @@ abstract class TwoPhaseConnectionRules extends TwoPhaseTimeoutRules {
     private void useless(TwoPhase coordinator, boolean readOnly, TwoPhaseBody<String> body) throws Exception {
         CompletableFuture<Kept> keeping = new CompletableFuture<>();
         try {
-            Outcome<String> unused = coordinator
+            Outcome<String> _ = coordinator
                     .begin("kept-" + UUID.randomUUID())
                     .timeout(MAX_WAIT)
                     .awaitPhase2(MAX_WAIT)

@@ -123,14 +123,12 @@ class TwoPhaseLastResourceCoordinatorContractTest extends TwoPhaseCoordinatorCon
     }
 
     private @Nullable Object hide(@Nullable Object answer) {
-        if (answer instanceof TwoPhaseCall call) {
-            return withHiddenBranch(TwoPhaseCall.class, call);
-        } else if (answer instanceof TxnAdmin admin) {
-            return withHiddenBranch(TxnAdmin.class, admin);
-        } else if (answer instanceof Optional<?> found) {
-            return found.map(TwoPhaseLastResourceCoordinatorContractTest::withoutBranch);
-        }
-        return answer;
+        return switch (answer) {
+            case TwoPhaseCall call -> withHiddenBranch(TwoPhaseCall.class, call);
+            case TxnAdmin admin -> withHiddenBranch(TxnAdmin.class, admin);
+            case Optional<?> found -> found.map(TwoPhaseLastResourceCoordinatorContractTest::withoutBranch);
+            case null, default -> answer;
+        };
     }
 
     private static Object withoutBranch(Object found) {

@@ -192,7 +192,7 @@ abstract class LocalWorkContract {
             TxnRecord standing = log.decide(commit(gid), connection -> {
                 ordering(gid).run(connection);
                 if (runs.getAndIncrement() == 0) {
-                    SQLException unused = deadlock.strike(connection);
+                    SQLException _ = deadlock.strike(connection);
                 }
                 ordering(gid + "-after").run(connection);
             });

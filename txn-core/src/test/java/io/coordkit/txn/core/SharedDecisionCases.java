@@ -169,7 +169,7 @@ abstract class SharedDecisionCases {
     @Test
     void groupWithAnUnknownResult_isNotHiddenByALaterAttemptThatStoresNothing() throws Exception {
         CompletableFuture<TxnRecord> shared = begin(commit("a", LATER));
-        var unused = begin(commit("b", LATER));
+        var _ = begin(commit("b", LATER));
         try (Connection other = pool.getConnection();
                 Statement statement = other.createStatement()) {
             statement.execute(

@@ -461,7 +461,7 @@ class BalancedChannelTest {
         closing.closing = true;
 
         Patiently.await("new connections", MAX_WAIT, () -> {
-            var unused = call(endpoint, "order", Operation.CONFIRM);
+            var _ = call(endpoint, "order", Operation.CONFIRM);
             return other.accepted.get() == ConnectionBalancer.CONNECTIONS;
         });
     }
@@ -492,7 +492,7 @@ class BalancedChannelTest {
         assertTimesOut(call(endpoint(channel, silenceOfAnUnbalancedChannel), pinned, Operation.CONFIRM));
 
         Patiently.await("the confirm at the other instance", MAX_WAIT, () -> {
-            var unused = call(endpoint, pinned, Operation.CONFIRM);
+            var _ = call(endpoint, pinned, Operation.CONFIRM);
             return other.gids.contains(pinned);
         });
         IntStream.range(0, 2 * ConnectionBalancer.CONNECTIONS).forEach(each -> order(endpoint));

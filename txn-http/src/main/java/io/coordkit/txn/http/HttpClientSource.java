@@ -21,7 +21,7 @@ final class HttpClientSource {
     /** Null if the client belongs to the application. */
     private final @Nullable Supplier<HttpClient> factory;
 
-    /** Null after the close. Before Java 21, a client ends when it is collected. */
+    /** Null after the close. */
     private final AtomicReference<@Nullable HttpClient> current;
 
     private HttpClientSource(HttpClient first, @Nullable Supplier<HttpClient> factory) {
@@ -67,24 +67,15 @@ final class HttpClientSource {
     void replace(HttpClient old) {
         if (factory != null && isCurrent(old)) {
             HttpClient next = factory.get();
-            shutDown(current.compareAndSet(old, next) ? old : next);
+            HttpClient unused = current.compareAndSet(old, next) ? old : next;
+            unused.shutdown();
         }
     }
 
     void close() {
         HttpClient last = current.getAndSet(null);
         if (last != null && factory != null) {
-            shutDown(last);
-        }
-    }
-
-    private static void shutDown(HttpClient client) {
-        if (client instanceof AutoCloseable) { // since Java 21; its method close would wait for running calls
-            try {
-                HttpClient.class.getMethod("shutdown").invoke(client);
-            } catch (ReflectiveOperationException e) {
-                throw new IllegalStateException("An HttpClient could not be shut down", e);
-            }
+            last.shutdown(); // its method close would wait for running calls
         }
     }
 }

@@ -41,7 +41,7 @@ final class JdkAdapter implements HttpHandler {
         CompletableFuture<?> sent =
                 answer.thenAcceptAsync(done -> send(isDraining ? done.lastOfConnection() : done, exchange), senders);
         unsent.add(sent);
-        var unused = sent.whenComplete((done, failure) -> unsent.remove(sent));
+        var _ = sent.whenComplete((done, failure) -> unsent.remove(sent));
     }
 
     /** From now on, each answer ends its connection. */

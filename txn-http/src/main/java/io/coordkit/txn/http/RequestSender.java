@@ -59,7 +59,7 @@ final class RequestSender {
     private final LongSupplier ticker = System::nanoTime;
     private final RetryAfter retryAfter = new RetryAfter(alarms);
 
-    /** Before Java 21, a replaced client keeps its thread until it is collected. */
+    /** Each new client costs a thread and new connections. */
     private final Throttle replacements = new Throttle(Duration.ofSeconds(1), ticker);
 
     private final AtomicLong answers = new AtomicLong();
@@ -104,7 +104,7 @@ final class RequestSender {
                         "No complete answer from " + uri + " within " + LogText.duration(timeout), null));
             }
         });
-        var unused = answer.whenComplete((received, failure) -> {
+        var _ = answer.whenComplete((received, failure) -> {
             alarm.cancel(false);
             running.remove(answer);
             if (answer.isCancelled() && ticker.getAsLong() - start >= SILENCE.toNanos()) {
@@ -145,7 +145,7 @@ final class RequestSender {
         AtomicReference<@Nullable TxnException> tooLong = new AtomicReference<>();
         FutureTask<HttpResponse<byte[]>> exchange =
                 new FutureTask<>(() -> client.send(http, head -> LimitedBody.of(uri, head.headers(), tooLong::set)));
-        var unused = answer.whenComplete((received, failure) -> exchange.cancel(true));
+        var _ = answer.whenComplete((received, failure) -> exchange.cancel(true));
         // The answer is completed after the task, so that its interrupt cannot reach the caller's code.
         senders.execute(() -> {
             exchange.run();

@@ -34,7 +34,7 @@ final class RetryAfter {
             List<String> key = key(request);
             long end = alarms.nanoTime() + wait.toNanos();
             ends.put(key, end);
-            var unused = alarms.after(wait, () -> ends.remove(key, end));
+            var _ = alarms.after(wait, () -> ends.remove(key, end));
         }
     }
 

@@ -42,7 +42,7 @@ public final class TxnServlet extends HttpServlet {
         AsyncContext later = request.startAsync(request, response);
         later.setTimeout(HttpProtocol.MAX_CALL.toMillis());
         // If the container has ended the request, start throws, and the client gets no answer.
-        var unused = answer.thenAccept(done -> later.start(() -> finish(done, later)));
+        var _ = answer.thenAccept(done -> later.start(() -> finish(done, later)));
     }
 
     private static HttpAnswer await(CompletableFuture<HttpAnswer> answer) {

@@ -130,7 +130,6 @@ class ConnectionsTest {
         }
     }
 
-    /** Before Java 21, each replaced client keeps a thread and its connections until it is collected. */
     @Test
     void duringAnOutageBehindAProxy_theConnectionsAreNotReplacedAgainAndAgain() throws Exception {
         AtomicInteger requests = new AtomicInteger();

@@ -23,7 +23,7 @@ final class DoomedProcess {
             Tcc tcc = Shop.coordinator(Path.of(arguments[1]), other, Map.of()).tcc();
             ExecutorService threads = Executors.newCachedThreadPool();
             for (String gid : Arrays.copyOfRange(arguments, 3, arguments.length)) {
-                var unused = threads.submit(() -> Shop.order(tcc, gid, KillTest.TIMEOUT));
+                var _ = threads.submit(() -> Shop.order(tcc, gid, KillTest.TIMEOUT));
             }
         } else {
             Shop shop = new Shop(new Effects(arguments[1]), Calls.inquiries(other), DoomedProcess::waitInStep);

@@ -118,7 +118,7 @@ final class DeliveryAttempt {
 
     /** The action may run on a thread of the destination, so it must not block. */
     void whenAnswered(Runnable action) {
-        var unused = answer.thenRun(action);
+        var _ = answer.thenRun(action);
     }
 
     /** Records the answer, which must have arrived. */

@@ -321,7 +321,7 @@ final class MessageSender {
 
     private void await(long nanos) {
         try {
-            var unused = signal.tryAcquire(nanos, TimeUnit.NANOSECONDS);
+            var _ = signal.tryAcquire(nanos, TimeUnit.NANOSECONDS);
         } catch (InterruptedException e) {
             log.debug("The sender for '{}' ignores an interrupt. Only close() stops it", name);
         }

@@ -226,7 +226,7 @@ final class OpenOutbox implements Outbox, ApplicationInbox, WorkGate.Owner, Heal
             detachments.add(managed.attach(parts.lease()));
         }
         if (isClosed.get()) {
-            var unused = sender.stop(); // a simultaneous close may have missed it
+            var _ = sender.stop(); // a simultaneous close may have missed it
             detach();
         }
         sender.start();

@@ -80,7 +80,7 @@ record RunHandle(
                     return row;
                 }
                 Duration pause = engine.running.containsKey(run) ? POLLS.longest() : POLLS.after(polls);
-                var unused = stopped.tryAcquire(Math.min(left, pause.toNanos()), TimeUnit.NANOSECONDS);
+                var _ = stopped.tryAcquire(Math.min(left, pause.toNanos()), TimeUnit.NANOSECONDS);
             }
         } finally {
             BudgetPermit.awaitsSaga(false);

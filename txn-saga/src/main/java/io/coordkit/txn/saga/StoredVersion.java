@@ -79,7 +79,7 @@ record StoredVersion(SagaRow row, Map<String, RegisteredDefinition<?>> registere
 
     private static boolean mayHaveWritten(Codec<?> codec, byte[] bytes) throws IOException {
         if (codec instanceof ExactReader<?> exact) {
-            var unused = exact.readExactly(bytes.clone());
+            var _ = exact.readExactly(bytes.clone());
             return exact.hasAllProperties(bytes);
         }
         return writesBack(codec, bytes);

@@ -103,7 +103,7 @@ record WaitStep(SagaRow row, SagaStep<?, ?> step, WaitSlot slot) {
                                     + "', and has an unknown one. The step would read 0 or false")
                     : Optional.empty();
             if (fault.isEmpty()) {
-                var unused = PayloadChecks.readNew(codec, value.clone());
+                var _ = PayloadChecks.readNew(codec, value.clone());
             }
         } catch (IOException | RuntimeException e) {
             fault = Optional.of("The step's codec cannot read the signal's value ("

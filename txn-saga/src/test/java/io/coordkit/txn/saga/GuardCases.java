@@ -244,7 +244,7 @@ abstract class GuardCases extends GuardedContract {
                     .open()) {
                 get(mail.act(call));
                 storeDeaths("compensate", 3);
-                var unused = mail.compensate(call.withRepeat(true)).thenRun(() -> begun.complete(false));
+                var _ = mail.compensate(call.withRepeat(true)).thenRun(() -> begun.complete(false));
                 assertThat(get(begun)).as("the compensation runs").isTrue();
                 closeBegan = System.nanoTime();
                 WorkGate.close(List.of(mail.gate()), Duration.ZERO);

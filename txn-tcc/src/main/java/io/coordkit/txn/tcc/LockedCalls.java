@@ -61,7 +61,7 @@ final class LockedCalls {
                     answer.set(branches.endWithoutLogic(call));
                     return TryReply.of(new BranchReply.Done()); // reaches no caller
                 })
-                .thenApply(unused -> answer.get());
+                .thenApply(_ -> answer.get());
     }
 
     /** Throws if one of these running calls is known to have lost a lock. */

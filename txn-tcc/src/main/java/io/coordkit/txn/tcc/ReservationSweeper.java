@@ -146,7 +146,7 @@ final class ReservationSweeper {
 
     /** Confirms or cancels a reservation, as its log has decided. If this fails, the log is asked again later. */
     private static void end(LockedCalls calls, ParticipantBranches branches, BranchCall call, StackTraces traces) {
-        var unused = calls.submit(branches, call, QueuedCall::afterInquiry).whenComplete((answer, failure) -> {
+        var _ = calls.submit(branches, call, QueuedCall::afterInquiry).whenComplete((answer, failure) -> {
             if (failure != null) {
                 logger.warn(
                         "{} after an inquiry failed. The log is asked again later. Cause: {}",

@@ -112,7 +112,7 @@ class OverloadTest {
     void hangingOutsideCalls_stopNoOtherOrder_andTheirRepeatsTakeNoThread() {
         BranchEndpoint card = closeLater(card().open());
         for (int i = 0; i < 3 * STUCK; i++) {
-            var unused = send(card, "stuck-" + i % STUCK, Operation.TRY, "hangs");
+            var _ = send(card, "stuck-" + i % STUCK, Operation.TRY, "hangs");
         }
 
         assertThat(send(card, "healthy", Operation.TRY, "works"))
@@ -128,7 +128,7 @@ class OverloadTest {
     @Test
     void tryThatFindsNoThread_isRefusedAsBusy_beforeItsIntentIsStored() throws Exception {
         GuardedParticipant card = closeLater(card().threads(1).open());
-        var unused = send(card, "stuck", Operation.TRY, "hangs");
+        var _ = send(card, "stuck", Operation.TRY, "hangs");
         Patiently.await("the thread is taken", SOON, () -> !begun.isEmpty());
         Tcc tcc = coordinator(h2(), card, card);
 
@@ -142,7 +142,7 @@ class OverloadTest {
     @Test
     void tryThatIsCancelledWhileItWaits_neverBegins() {
         BranchEndpoint card = closeLater(card().threads(1).open());
-        var unused = send(card, "stuck", Operation.TRY, "hangs");
+        var _ = send(card, "stuck", Operation.TRY, "hangs");
         CompletableFuture<BranchReply> waiting = send(card, "aborted", Operation.TRY, "works");
 
         CompletableFuture<BranchReply> cancel = send(card, "aborted", Operation.CANCEL, "works");
@@ -161,7 +161,7 @@ class OverloadTest {
                 .locking(locks, Duration.ofMinutes(5), text -> List.of(text.split(" ")))
                 .open());
         for (int i = 0; i < STUCK; i++) {
-            var unused = send(stock, "stuck-" + i, Operation.TRY, "user-" + i + " lamp");
+            var _ = send(stock, "stuck-" + i, Operation.TRY, "user-" + i + " lamp");
         }
 
         assertThat(send(stock, "healthy", Operation.TRY, "book"))
@@ -177,7 +177,7 @@ class OverloadTest {
             return CompletableFuture.completedStage(DONE);
         };
         Tcc tcc = coordinator(h2(), blocking, call -> CompletableFuture.completedStage(DONE));
-        var unused = order(tcc, Duration.ofMinutes(1));
+        var _ = order(tcc, Duration.ofMinutes(1));
         Patiently.await("its threads are blocked", SOON, () -> begun.size() >= 32);
 
         assertCommits(tcc, MEMBERS);

@@ -45,7 +45,7 @@ class PlannedClosesTest {
                     begun.complete(true);
                     resume.join();
                 })) {
-                    var unused = BranchCalls.begin(closing, "order", CONFIRM, 2);
+                    var _ = BranchCalls.begin(closing, "order", CONFIRM, 2);
                     Patiently.await("the confirm", LONG, begun::isDone);
                     closeBegan = System.nanoTime();
                     WorkGate.close(WorkGate.of(List.of(closing)), Duration.ZERO);

@@ -116,7 +116,7 @@ class PostgreSqlPurgeTest {
 
         AtomicLong slow = new AtomicLong();
         SqlClient client = new SqlClient(source, "The participant's database");
-        var unused = client.start(Optional.empty(), (session, tables) -> true);
+        var _ = client.start(Optional.empty(), (session, tables) -> true);
         SqlExecutor database = client.sqlExecutor(ConnectionUse.USER_CODE, StatementTimeouts.MINUTE);
         ReservationSweeper sweeper = new ReservationSweeper(
                 database,

@@ -188,7 +188,7 @@ class StepLocksTest {
     @ValueSource(ints = {0, 50})
     void busyLock_refusesTheTry_andFreesItsOtherLocks(int waitMillis) throws Exception {
         GuardedParticipant stock = open(Duration.ofMillis(waitMillis), step -> {});
-        Hold unused = other.mutex("b").acquire(MAX_WAIT);
+        Hold _ = other.mutex("b").acquire(MAX_WAIT);
 
         assertBusy(tryUntilAnswered(stock, "a,b"));
 
@@ -365,7 +365,7 @@ class StepLocksTest {
     }
 
     private static void pause(Duration time) {
-        var unused = new CompletableFuture<Boolean>()
+        var _ = new CompletableFuture<Boolean>()
                 .completeOnTimeout(true, time.toMillis(), TimeUnit.MILLISECONDS)
                 .join();
     }
@@ -380,7 +380,7 @@ class StepLocksTest {
     void queuedTriesAfterTheirDeadline_doNotWaitOneAfterAnother() throws Exception {
         deadline = Instant.now().minusSeconds(1);
         GuardedParticipant stock = open(Duration.ofSeconds(1), step -> {});
-        Hold unused = other.mutex("a").acquire(MAX_WAIT);
+        Hold _ = other.mutex("a").acquire(MAX_WAIT);
 
         // If each of them waited, the last one would be refused after two minutes.
         List<CompletableFuture<BranchReply>> waiting = tries(stock, 120 * WAITERS);

@@ -22,7 +22,7 @@ public final class EtcdVersion {
      */
     public static void check(Client client, EtcdAddress address, Consumer<String> warnings) {
         URI member = address.endpoints().get(0);
-        var unused = client.getMaintenanceClient()
+        var _ = client.getMaintenanceClient()
                 .statusMember(member.toString())
                 .thenAccept(status -> check(address.toString(), status.getVersion(), warnings));
     }

@@ -70,6 +70,7 @@ final class SharedLogin implements ClientInterceptor {
     }
 
     /** A late rejection of an earlier token leaves the current one alone. */
+    @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
     private synchronized void forget(@Nullable CompletableFuture<String> rejected) {
         if (current == rejected) {
             current = null;
@@ -116,7 +117,7 @@ final class SharedLogin implements ClientInterceptor {
         public void applyRequestMetadata(RequestInfo request, Executor executor, MetadataApplier call) {
             CompletableFuture<String> login = token(channel);
             used = login;
-            var unused = login.whenComplete((token, failure) -> {
+            var _ = login.whenComplete((token, failure) -> {
                 if (failure == null) {
                     Metadata headers = new Metadata();
                     headers.put(TOKEN, token);

@@ -165,7 +165,7 @@ public final class AcknowledgedCalls {
             if (batch.isEmpty()) {
                 return;
             }
-            var unused = connected().thenCompose(open -> send(open, batch)).whenComplete((done, failure) -> {
+            var _ = connected().thenCompose(open -> send(open, batch)).whenComplete((done, failure) -> {
                 if (failure != null) {
                     disconnect();
                     batch.forEach(call -> call.result.completeExceptionally(unreachable(failure)));
@@ -241,7 +241,7 @@ public final class AcknowledgedCalls {
         /** The reply precedes the answer to {@code WAIT}, so it is missing only if the server is silent. */
         private void finish(Call call, CompletableFuture<List<Object>> reply, Optional<String> unacknowledged) {
             reply.completeExceptionally(new BackendUnreachableException(RedisFailure.SILENCE, null));
-            var unused = reply.whenComplete((values, failure) -> {
+            var _ = reply.whenComplete((values, failure) -> {
                 if (failure == null) {
                     call.result.complete(new Result(values, unacknowledged));
                 } else if (!call.mayRetry() || !retry(call, failure)) {

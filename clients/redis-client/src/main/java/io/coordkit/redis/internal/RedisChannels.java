@@ -52,7 +52,7 @@ public final class RedisChannels {
     public Duration subscribe(String channel, Duration usual) {
         Long nextAttempt = failed.get(channel);
         if ((nextAttempt == null || System.nanoTime() - nextAttempt >= 0) && channels.add(channel)) {
-            var unused = redis.subscribe(channel, messages, () -> changed.accept(channel))
+            var _ = redis.subscribe(channel, messages, () -> changed.accept(channel))
                     .whenComplete((done, failure) -> {
                         if (failure == null) {
                             warned.set(false);
@@ -68,7 +68,7 @@ public final class RedisChannels {
 
     private void fail(String channel, String reason) {
         boolean first = failed.put(channel, System.nanoTime()) == null;
-        var unused = rights.explain(redis, channel, reason).thenAccept(refused -> {
+        var _ = rights.explain(redis, channel, reason).thenAccept(refused -> {
             if (refused) {
                 failed.replace(channel, System.nanoTime() + AFTER_REFUSAL.toNanos());
             } else if (!warned.getAndSet(true)) {

@@ -47,7 +47,7 @@ public final class ReplicaReconnects {
         public CompletionStage<Void> demand() {
             if (!demanded.getAndSet(true)) {
                 Duration pause = Duration.ofNanos(Math.max(0, notBefore - System.nanoTime()));
-                var unused = SharedTimer.completeAfter(pause, null, new CompletableFuture<Void>())
+                var _ = SharedTimer.completeAfter(pause, null, new CompletableFuture<Void>())
                         .thenCompose(over -> closeConnections.get())
                         .whenComplete((closed, failure) -> {
                             next = new Reconnect(System.nanoTime() + PAUSE.toNanos());

@@ -98,13 +98,13 @@ final class ChannelSubscriptions {
     }
 
     private void unsubscribeAt(String node, String channel) {
-        var unused = topology.subscriptionsAt(node)
+        var _ = topology.subscriptionsAt(node)
                 .thenCompose(connection -> connection.async().unsubscribe(channel));
     }
 
     private void scheduleCheck() {
         if (checking.compareAndSet(false, true)) {
-            var unused = topology.resources()
+            var _ = topology.resources()
                     .eventExecutorGroup()
                     .schedule(this::check, BETWEEN_CHECKS.toMillis(), TimeUnit.MILLISECONDS);
         }
@@ -133,7 +133,7 @@ final class ChannelSubscriptions {
             return;
         }
         subscription.node = now;
-        var unused = subscribeAt(now, channel).whenComplete((done, failure) -> {
+        var _ = subscribeAt(now, channel).whenComplete((done, failure) -> {
             if (failure == null) {
                 unsubscribeAt(before, channel);
             } else {

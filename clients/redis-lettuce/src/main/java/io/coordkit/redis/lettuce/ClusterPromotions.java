@@ -21,7 +21,7 @@ final class ClusterPromotions {
     static void find(StatefulRedisClusterConnection<String, String> cluster) {
         for (RedisClusterNode node : cluster.getPartitions()) {
             if (node.getRole().isReplica()) {
-                var unused = cluster.getConnectionAsync(node.getNodeId())
+                var _ = cluster.getConnectionAsync(node.getNodeId())
                         .thenCompose(replica -> replica.async().clusterNodes())
                         .thenAccept(nodes -> ClusterPartitionParser.parse(nodes).stream()
                                 .filter(own -> isPromoted(node, own))

@@ -146,7 +146,7 @@ final class ClusterTopology implements LettuceTopology {
         if (refresh.isDone()) {
             refresh = client.refreshPartitionsAsync().toCompletableFuture();
         } else {
-            var unused = calls.get().thenAccept(ClusterPromotions::find);
+            var _ = calls.get().thenAccept(ClusterPromotions::find);
         }
         calls.replaceIf(cluster -> callsProbe.findsSilence(
                 primariesOf(cluster.getPartitions()), node -> ClusterProbe.ping(cluster, node), limit));

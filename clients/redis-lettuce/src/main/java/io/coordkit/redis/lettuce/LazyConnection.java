@@ -58,7 +58,7 @@ final class LazyConnection<C extends StatefulConnection<String, String>> {
         Duration pause = latest == null ? Duration.ZERO : AFTER_FAILURE;
         Thread thread = threads.start("coordkit-redis-connect", () -> open(fresh, pause));
         // If the client is closed meanwhile, Lettuce would wait for ever.
-        var unused = fresh.exceptionally(failure -> {
+        var _ = fresh.exceptionally(failure -> {
             thread.interrupt();
             return null;
         });
@@ -111,7 +111,7 @@ final class LazyConnection<C extends StatefulConnection<String, String>> {
         if (latest == null || !latest.isDone() || latest.isCompletedExceptionally() || checking.getAndSet(true)) {
             return;
         }
-        var unused = latest.thenCompose(isUseless).whenComplete((useless, failure) -> {
+        var _ = latest.thenCompose(isUseless).whenComplete((useless, failure) -> {
             checking.set(false);
             if (failure == null && useless) {
                 discard(latest);
@@ -125,6 +125,7 @@ final class LazyConnection<C extends StatefulConnection<String, String>> {
         return latest == null ? CompletableFuture.completedStage(null) : discard(latest);
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
     private CompletionStage<?> discard(CompletableFuture<C> useless) {
         synchronized (this) {
             if (attempt != useless) {
@@ -149,7 +150,7 @@ final class LazyConnection<C extends StatefulConnection<String, String>> {
             latest = attempt;
         }
         if (latest != null && !latest.completeExceptionally(closedFailure())) {
-            var unused = latest.thenAccept(StatefulConnection::close);
+            var _ = latest.thenAccept(StatefulConnection::close);
         }
     }
 }

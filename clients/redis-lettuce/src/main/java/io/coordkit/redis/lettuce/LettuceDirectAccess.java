@@ -40,7 +40,7 @@ final class LettuceDirectAccess implements DirectAccess {
                 })
                 .whenComplete((direct, failure) -> {
                     if (failure != null) {
-                        var unused = separate.close().get();
+                        var _ = separate.close().get();
                     }
                 }));
     }
@@ -64,7 +64,7 @@ final class LettuceDirectAccess implements DirectAccess {
 
         @Override
         public void asking() {
-            var unused = connection.async().asking();
+            var _ = connection.async().asking();
         }
 
         @Override

@@ -39,7 +39,7 @@ final class PendingCalls {
 
     private void startTicking() {
         if (!ticking.get() && ticking.compareAndSet(false, true)) {
-            var unused = timers.schedule(this::tick, tick.toMillis(), TimeUnit.MILLISECONDS);
+            var _ = timers.schedule(this::tick, tick.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 

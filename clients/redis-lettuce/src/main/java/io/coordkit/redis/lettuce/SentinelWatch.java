@@ -135,14 +135,14 @@ final class SentinelWatch {
 
     private void watchAfter(Duration pause) {
         if (!closed) {
-            var unused = client.getResources()
+            var _ = client.getResources()
                     .eventExecutorGroup()
                     .schedule(this::watch, pause.toMillis(), TimeUnit.MILLISECONDS);
         }
     }
 
     private void watch() {
-        var unused = askForPrimary()
+        var _ = askForPrimary()
                 .thenAccept(primary -> followers.forEach(follower -> follow(follower, primary)))
                 .whenComplete((done, failure) -> watchAfter(failure == null ? BETWEEN_QUESTIONS : AFTER_FAILURE));
     }

@@ -46,7 +46,7 @@ class RedisLettuceReplicaAcksTest extends ReplicaAcksCases {
                     .extracting(Channel::isOpen)
                     .containsExactly(true, false);
         } finally {
-            var unused = resources.shutdown();
+            var _ = resources.shutdown();
         }
     }
 
@@ -60,9 +60,9 @@ class RedisLettuceReplicaAcksTest extends ReplicaAcksCases {
                 @Override
                 public void close(ChannelHandlerContext context, ChannelPromise promise) {
                     Runnable close = () -> {
-                        var unused = context.close(promise);
+                        var _ = context.close(promise);
                     };
-                    var unused = context.executor().schedule(close, 200, TimeUnit.MILLISECONDS);
+                    var _ = context.executor().schedule(close, 200, TimeUnit.MILLISECONDS);
                 }
             });
         }

@@ -60,7 +60,7 @@ class RefusedLoginTest {
     private static final class CloseOnConnect extends ChannelInboundHandlerAdapter {
         @Override
         public void channelActive(ChannelHandlerContext context) {
-            var unused = context.close();
+            var _ = context.close();
         }
     }
 }

@@ -94,7 +94,7 @@ class SilentServerTest {
                 Patiently.await("the message arrives", MAX_WAIT, () -> messages.contains("hi"));
             }
             client.shutdown();
-            var unused = resources.shutdown();
+            var _ = resources.shutdown();
         }
     }
 
@@ -161,7 +161,7 @@ class SilentServerTest {
     void ownClients_tryToReconnectEverySecond() {
         ClientResources resources = LettuceOpener.resources(new Limits(LIMIT, LIMIT, false, 1, 1));
         assertThat(resources.reconnectDelay().createDelay(20)).isEqualTo(ofSeconds(1));
-        var unused = resources.shutdown();
+        var _ = resources.shutdown();
     }
 
     /** While a channel is subscribed, a server without RESP3 answers PING in another form. */

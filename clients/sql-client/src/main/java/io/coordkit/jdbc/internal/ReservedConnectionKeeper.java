@@ -38,7 +38,7 @@ public final class ReservedConnectionKeeper implements PoolReserve {
                     .debug("The kit starts without spare connections", e);
         }
         return () -> {
-            var unused = kept.thenAccept(shares -> shares.forEach(share -> client.releaseWhilePaused(share.release())));
+            var _ = kept.thenAccept(shares -> shares.forEach(share -> client.releaseWhilePaused(share.release())));
         };
     }
 

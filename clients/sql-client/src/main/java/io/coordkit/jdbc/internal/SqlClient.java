@@ -183,6 +183,7 @@ public final class SqlClient {
      * Whether a connection of one client also serves the other. A wrapper may prepare it for the tenant of one Coordkit
      * instance.
      */
+    @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
     public boolean sharesConnectionsWith(SqlClient other) {
         return connections.source() == other.connections.source()
                 && (part.kit() == other.part.kit() || connections.isBarePool());

@@ -38,7 +38,7 @@ public final class ZooKeeperChecks {
     public static void requireAccess(CuratorFramework curator, String path) {
         try {
             curator.getData().forPath(path);
-        } catch (KeeperException.NoNodeException unused) {
+        } catch (KeeperException.NoNodeException _) {
             // The first use creates the node.
         } catch (KeeperException.NoAuthException e) {
             throw new ConfigurationException(

@@ -84,7 +84,7 @@ public final class TryGate {
     }
 
     private void sendForAll(Object queue, List<Call> group) {
-        var unused = group.get(0).answer().whenComplete((answer, failure) -> {
+        var _ = group.get(0).answer().whenComplete((answer, failure) -> {
             List<Call> others = group.subList(1, group.size());
             if (failure != null) { // the reason may be the first call's own, such as its TTL
                 Stream.concat(others.stream(), takeArrived(queue, false).stream())
@@ -101,7 +101,7 @@ public final class TryGate {
     }
 
     private void send(Object queue, Call call) {
-        var unused = CompletableFuture.completedFuture(isRecent(queue))
+        var _ = CompletableFuture.completedFuture(isRecent(queue))
                 .thenCompose(recent -> recent ? call.isTaken().get() : CompletableFuture.completedStage(false))
                 .thenCompose(taken -> taken ? CompletableFuture.completedStage(BUSY) : enter(queue, call))
                 .whenComplete((answer, failure) -> {

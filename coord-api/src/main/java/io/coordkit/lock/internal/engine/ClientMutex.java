@@ -144,7 +144,7 @@ final class ClientMutex implements Mutex, AsyncAttempt {
     @Override
     public CompletableFuture<Hold> acquireIfFree() {
         Waiter waiter = Waiter.withoutWait(client.timing.now());
-        var unused = client.enqueue(id, waiter);
+        var _ = client.enqueue(id, waiter);
         return promise(waiter, Duration.ZERO);
     }
 

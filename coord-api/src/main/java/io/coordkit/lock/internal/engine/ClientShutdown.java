@@ -74,7 +74,7 @@ final class ClientShutdown {
     /** An interrupt does not end this wait, because locks that nobody needs would stay taken for their TTL. */
     private void awaitReleases(List<LockDriver> locks) {
         try {
-            var unused = Uninterruptibly.get(allOf(locks.stream().map(LockDriver::ended)), left());
+            var _ = Uninterruptibly.get(allOf(locks.stream().map(LockDriver::ended)), left());
         } catch (ExecutionException e) {
             throw new IllegalStateException("A lock failed to shut down", e);
         } catch (TimeoutException e) {

@@ -75,7 +75,7 @@ final class ExitHook {
     /** Waits a few seconds for releases, and warns if they have not ended by then. */
     static void await(CompletableFuture<?> releases) {
         try {
-            var unused = Uninterruptibly.get(releases, MAX_WAIT);
+            var _ = Uninterruptibly.get(releases, MAX_WAIT);
         } catch (ExecutionException | TimeoutException e) {
             log.warn(
                     "The process exits, but the lock store did not acknowledge every release within {}. These locks"

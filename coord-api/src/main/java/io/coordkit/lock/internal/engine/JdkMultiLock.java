@@ -93,7 +93,7 @@ public final class JdkMultiLock implements ReentrantMultiLock {
     }
 
     private void giveUpIfLost() {
-        var unused = leave(entries.takeIfLost());
+        var _ = leave(entries.takeIfLost());
     }
 
     @Override
@@ -143,7 +143,7 @@ public final class JdkMultiLock implements ReentrantMultiLock {
                 entries.add(1);
                 locks.forEach(lock -> MultiEntries.guardsWork(lock, true));
             } else {
-                var unused = leave(entered); // nobody has relied on these entries
+                var _ = leave(entered); // nobody has relied on these entries
             }
         }
     }
@@ -161,7 +161,7 @@ public final class JdkMultiLock implements ReentrantMultiLock {
         for (FencedLock lock : locks) {
             if (lease != null && !isHeld(lock)) {
                 entered.remove(lock);
-                var unused = leave(List.of(lock));
+                var _ = leave(List.of(lock));
                 if (!lock.tryLock()) {
                     return false;
                 }

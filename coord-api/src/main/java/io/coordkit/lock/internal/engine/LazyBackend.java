@@ -133,7 +133,7 @@ final class LazyBackend implements LockBackend {
             opened = connection;
         }
         if (opened != null) {
-            var unused = opened.thenAccept(LockBackend::close);
+            var _ = opened.thenAccept(LockBackend::close);
         }
     }
 

@@ -29,7 +29,7 @@ final class LeasePoll {
     void sendIfDue(long now) {
         if (maySend && now - dueAt >= 0) {
             maySend = false;
-            var unused = LockDriver.callStore(request.candidacy()::poll)
+            var _ = LockDriver.callStore(request.candidacy()::poll)
                     .whenComplete((loss, error) -> lock.update(state -> answered(state, now, loss, error)));
         }
     }

@@ -158,7 +158,7 @@ final class LockDriver implements LockEffects {
             return compute(now -> now.join(waiter));
         }
         boolean joined = compute(now -> now.joinDelayed(waiter));
-        var unused = turn.whenComplete((done, failure) -> update(LockState::endDelay));
+        var _ = turn.whenComplete((done, failure) -> update(LockState::endDelay));
         return joined;
     }
 
@@ -264,7 +264,7 @@ final class LockDriver implements LockEffects {
     public void request(LockRequest request, boolean once) {
         Candidacy candidacy = request.candidacy();
         Supplier<CompletionStage<Answer>> call = once ? candidacy::requestOnce : candidacy::request;
-        var unused = callStore(call).whenComplete((answer, error) -> {
+        var _ = callStore(call).whenComplete((answer, error) -> {
             boolean behindOthers = candidacy.isBehindOthers();
             update(now -> {
                 if (behindOthers && answer instanceof Answer.Pending) {
@@ -281,7 +281,7 @@ final class LockDriver implements LockEffects {
     @Override
     public void release(LockRequest request) {
         entry.releases(request);
-        var unused = callStore(request.candidacy()::abandon)
+        var _ = callStore(request.candidacy()::abandon)
                 .whenComplete((done, error) -> update(now -> {
                     hasFailed = error != null || request.failures().last() != null;
                     now.releaseAnswered(request, error);
@@ -342,7 +342,7 @@ final class LockDriver implements LockEffects {
         // closes also waits until the holder has stopped.
         CompletableFuture<Void> stopped = closes ? ownership.stopped() : CompletableFuture.completedFuture(null);
         Runnable release = () -> {
-            var unused = stopped.thenRun(() -> update(now -> ownership.request().release()));
+            var _ = stopped.thenRun(() -> update(now -> ownership.request().release()));
         };
         if (listeners.isEmpty()) {
             release.run();

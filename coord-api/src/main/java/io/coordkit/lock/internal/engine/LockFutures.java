@@ -18,14 +18,12 @@ public final class LockFutures {
             if (failure instanceof LockException) {
                 failure.fillInStackTrace(); // so that the log shows which call has failed
             }
-            if (failure instanceof RuntimeException unchecked) {
-                throw unchecked;
-            } else if (failure instanceof Error error) {
-                throw error;
-            } else if (failure instanceof InterruptedException interrupt) {
-                throw interrupt;
+            switch (failure) {
+                case RuntimeException unchecked -> throw unchecked;
+                case Error error -> throw error;
+                case InterruptedException interrupt -> throw interrupt;
+                case null, default -> throw new CompletionException(failure);
             }
-            throw new CompletionException(failure);
         }
     }
 }

@@ -241,7 +241,7 @@ final class LockHold implements Hold, AwaitedRelease {
         close();
         CompletableFuture<Boolean> released = released();
         try {
-            var unused = Uninterruptibly.get(released, wait);
+            var _ = Uninterruptibly.get(released, wait);
         } catch (ExecutionException | TimeoutException e) { // the driver retries the release, and logs its failures
             lock.client().overdueRelease = released;
         }

@@ -41,7 +41,7 @@ final class LockTiming {
 
     /** Runs the action after the delay, unless the client is closed before. */
     void schedule(Duration delay, Runnable action) {
-        var unused = scheduler.schedule(delay, action);
+        var _ = scheduler.schedule(delay, action);
     }
 
     /** Returns the time since the given moment, at least zero. */

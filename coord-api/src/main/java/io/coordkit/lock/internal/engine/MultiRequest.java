@@ -71,7 +71,7 @@ public final class MultiRequest<T> {
 
     /** Cancelling the future withdraws the request, and releases what it has got. */
     public CompletableFuture<T> send() {
-        var unused = result.whenComplete((all, failure) -> withdrawIfCancelled());
+        var _ = result.whenComplete((all, failure) -> withdrawIfCancelled());
         advance();
         return result;
     }
@@ -87,7 +87,7 @@ public final class MultiRequest<T> {
         try {
             for (CompletableFuture<?> step = nextStep(); step != null; step = nextStep()) {
                 if (!step.isDone()) {
-                    var unused = step.whenComplete((answer, failure) -> advance());
+                    var _ = step.whenComplete((answer, failure) -> advance());
                     return;
                 }
             }

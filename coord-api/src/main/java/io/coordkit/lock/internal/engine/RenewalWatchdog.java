@@ -98,7 +98,7 @@ final class RenewalWatchdog {
         for (int i = 0; i < due.size(); i++) {
             LockRequest request = due.get(i);
             LockDriver lock = locks.get(i);
-            var unused = renewals.get(i)
+            var _ = renewals.get(i)
                     .whenComplete(
                             (renewal, error) -> lock.update(state -> state.renewed(request, sentAt, renewal, error)));
         }

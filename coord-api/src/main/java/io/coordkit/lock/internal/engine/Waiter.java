@@ -103,7 +103,7 @@ final class Waiter {
     /** Releases the lock if this waiter got it. The caller has not received the hold. */
     void giveBack() {
         givenBack = true;
-        var unused = result.thenAccept(given -> given.map(LockHold.class::cast).ifPresent(LockHold::closeAtOnce));
+        var _ = result.thenAccept(given -> given.map(LockHold.class::cast).ifPresent(LockHold::closeAtOnce));
     }
 
     boolean hasGivenBack() {

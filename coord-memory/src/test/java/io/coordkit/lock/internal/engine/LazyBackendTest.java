@@ -74,7 +74,7 @@ class LazyBackendTest {
                 hold.close();
             });
             CompletableFuture<Void> ended = new CompletableFuture<>(); // a thread that waits for `second` may run it
-            var unused = second.thenRun(() -> ended.complete(null));
+            var _ = second.thenRun(() -> ended.complete(null));
             first.close();
             ended.get(WAIT.toSeconds(), TimeUnit.SECONDS);
         } finally {

@@ -134,7 +134,7 @@ final class FaultyRoute {
                 .handle((answer, failure) -> true);
         Late late = new Late(request, new AtomicInteger(1 + random.nextInt(MAX_OVERTAKERS)), due, arrived);
         underWay.add(late);
-        var unused = arrived.thenRun(() -> underWay.remove(late));
+        var _ = arrived.thenRun(() -> underWay.remove(late));
     }
 
     /** Reports that a request has reached the store. Completes when the late requests that follow it have arrived. */

@@ -48,7 +48,7 @@ final class LateProxy implements AutoCloseable {
         try {
             ServerSocket listener = new ServerSocket(FreePort.find(), 200, InetAddress.getLoopbackAddress());
             LateProxy proxy = new LateProxy(listener, port, route, framing);
-            var unused = proxy.start(proxy::acceptAll);
+            var _ = proxy.start(proxy::acceptAll);
             return proxy;
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -62,7 +62,7 @@ final class LateProxy implements AutoCloseable {
     private void acceptAll() throws IOException {
         while (true) {
             Socket client = register(listener.accept());
-            var unused = start(() -> new Link(client, connect()).run(), client);
+            var _ = start(() -> new Link(client, connect()).run(), client);
         }
     }
 
@@ -178,7 +178,7 @@ final class LateProxy implements AutoCloseable {
                 default -> {}
             }
             server.getOutputStream().write(bytes);
-            var unused = route.overtake(request);
+            var _ = route.overtake(request);
             if (request.fault() == MessageFault.REPEAT) {
                 route.sendLate(request, () -> start(() -> repeat(bytes)));
             }

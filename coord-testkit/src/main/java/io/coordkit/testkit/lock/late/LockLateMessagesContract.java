@@ -134,7 +134,7 @@ public abstract class LockLateMessagesContract {
     private void requireAllFree(StoreObserver observer) throws Exception {
         for (LockClient client : clients) {
             // Keeps the client's session alive, and with it any forgotten request. Closed with the client.
-            var unused = client.mutex("session:" + UUID.randomUUID()).acquire(MAX_WAIT);
+            var _ = client.mutex("session:" + UUID.randomUUID()).acquire(MAX_WAIT);
         }
         Patiently.await(
                 "the last late request",

@@ -61,6 +61,7 @@ class LockLateMessagesSelfTest {
                 .hasMessageContainingAll("-Dcoordkit.seed=", " sends");
     }
 
+    @SuppressWarnings("JUnitMethodInvoked") // the rule is what is tested here
     private static void run(Fault fault, Duration ttl) throws Exception {
         System.out.println("Fault: " + fault);
         ToyBackend.Store store = new ToyBackend.Store();

@@ -54,7 +54,7 @@ record EtcdIdCalls(Duration pause, Duration limit) {
 
     private static <T> void send(
             Supplier<CompletableFuture<T>> call, CompletableFuture<T> answer, Semaphore attempts, int retries) {
-        var unused = EtcdCalls.send(call).whenComplete((result, failure) -> {
+        var _ = EtcdCalls.send(call).whenComplete((result, failure) -> {
             if (failure == null) {
                 answer.complete(result);
             } else if (EtcdFailures.isPastDeadline(failure)) {

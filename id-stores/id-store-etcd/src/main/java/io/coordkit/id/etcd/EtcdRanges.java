@@ -62,7 +62,7 @@ final class EtcdRanges implements RangeAllocator, CounterSource {
 
     /** Reads a key, to test the connection and the account. */
     void probe() {
-        var unused = PROBE.await("first read", () -> kv.get(key("")));
+        var _ = PROBE.await("first read", () -> kv.get(key("")));
     }
 
     /** The value and the revision of a key. Both are 0 if the key does not exist. */

@@ -67,7 +67,7 @@ final class EtcdWorkers implements WorkerRecords {
     static EtcdWorkers over(
             Client client, KeyPrefix prefix, Runnable onClose, InstantSource wallClock, LongSupplier ticker) {
         EtcdWorkers records = new EtcdWorkers(client, prefix, onClose, wallClock, ticker);
-        var unused = FIRST_CALL.await("first read", () -> client.getKVClient().get(records.key(RECORDS, "", "")));
+        var _ = FIRST_CALL.await("first read", () -> client.getKVClient().get(records.key(RECORDS, "", "")));
         return records;
     }
 
@@ -228,7 +228,7 @@ final class EtcdWorkers implements WorkerRecords {
     private void revokeLease(String owner) {
         Long lease = leases.remove(owner);
         if (lease != null) {
-            var unused = EtcdCalls.send(() -> client.getLeaseClient().revoke(lease));
+            var _ = EtcdCalls.send(() -> client.getLeaseClient().revoke(lease));
         }
     }
 

@@ -76,7 +76,7 @@ class EtcdLoginTest {
         AtomicBoolean created = new AtomicBoolean();
         WatchOption announced = WatchOption.builder().withCreateNotify(true).build();
         try (Client etcd = withRejectedToken()) {
-            var unused = etcd.getWatchClient().watch(KEY, announced, Watch.listener(reply -> created.set(true)));
+            var _ = etcd.getWatchClient().watch(KEY, announced, Watch.listener(reply -> created.set(true)));
             Patiently.await("the watch exists", created::get);
         }
     }

@@ -131,7 +131,7 @@ class EtcdOtherMemberTest {
 
         @Override
         public void start(Listener<A> listener, Metadata headers) {
-            var unused = sent.thenRunAsync(() -> listener.onClose(status, new Metadata()));
+            var _ = sent.thenRunAsync(() -> listener.onClose(status, new Metadata()));
         }
 
         @Override

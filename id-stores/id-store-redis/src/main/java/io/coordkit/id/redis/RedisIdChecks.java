@@ -50,7 +50,7 @@ final class RedisIdChecks {
 
     /** Rejects a server that does not allow the commands for worker IDs. */
     static void requireForWorkers(RedisConnection redis, String key) {
-        var unused = requireCommands(redis, key, OF_WORKERS);
+        var _ = requireCommands(redis, key, OF_WORKERS);
     }
 
     /**

@@ -105,7 +105,7 @@ final class RedisRanges implements RangeAllocator, CounterSource {
                     return taken(tag, server, reply);
                 }
                 IdRange reserved = UsedIds.allocateAbove(floor, tag, options.reserve(), last, limit);
-                var unused = reserve.run(
+                var _ = reserve.run(
                         redis,
                         key(tag),
                         Long.toString(reserved.from()),

@@ -5,7 +5,7 @@ final class LeavesIdsOpen {
     private LeavesIdsOpen() {}
 
     public static void main(String... arguments) {
-        var unused = RedisIds.workers(arguments[0]);
+        var _ = RedisIds.workers(arguments[0]);
         throw new IllegalStateException("This program fails on purpose before it closes its store");
     }
 }

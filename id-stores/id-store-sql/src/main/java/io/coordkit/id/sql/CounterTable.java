@@ -149,7 +149,7 @@ final class CounterTable implements RangeTable {
      * @throws IdUnavailableException if the settings differ, or if the IDs are used up
      */
     long requireMatchingSettings(SqlSession session, String tag) throws SQLException {
-        var unused = find(session, tag).map(found -> numbering.next(tag, found.row(), 0));
+        var _ = find(session, tag).map(found -> numbering.next(tag, found.row(), 0));
         return others.last(session, tag);
     }
 

@@ -270,7 +270,7 @@ public final class SqlRangeAllocator implements RangeAllocator, CounterSource {
     @Override
     public void prepareFurtherSequence() {
         try {
-            var unused = counters("");
+            var _ = counters("");
         } catch (BackendUnreachableException e) {
             if (SqlFailureKind.of(e) != SqlFailureKind.BAD_STATEMENT) {
                 throw e;

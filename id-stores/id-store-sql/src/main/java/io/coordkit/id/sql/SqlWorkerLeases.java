@@ -94,6 +94,7 @@ public final class SqlWorkerLeases {
     }
 
     /** @param forRenewals the same database, perhaps with a shorter limit for opening a connection */
+    @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
     static WorkerTable table(IdDatabase database, DataSource forRenewals, String name) {
         SqlClient client = new SqlClient(database.source(), name, database.context());
         record Opened(QualifiedTable table, Optional<String> server) {}

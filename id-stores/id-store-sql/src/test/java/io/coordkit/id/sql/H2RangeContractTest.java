@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("platform")
 class H2RangeContractTest {
 
-    private abstract static class OnH2 extends RangeAllocatorContract {
+    abstract static class OnH2 extends RangeAllocatorContract {
         private final SqlRangeTable table;
 
         @SuppressWarnings("NullAway.Init") // keepOpen, before each test

@@ -76,7 +76,7 @@ class IdSurroundingsTest {
                 return surroundings.open(SqlWorkerLeases::using);
             }
 
-            /** The table has no other tags. */
+            // The table has no other tags.
             @Override
             protected void forget(String tag, int worker) {
                 surroundings.execute("DELETE FROM coordkit_worker_lease WHERE worker = " + worker);

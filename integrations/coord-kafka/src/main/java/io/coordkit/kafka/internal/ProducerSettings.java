@@ -53,7 +53,7 @@ final class ProducerSettings {
         try {
             if (leaseIfOwn != null) {
                 addDefaults(leaseIfOwn);
-                var unused = new ProducerConfig(values);
+                var _ = new ProducerConfig(values);
             }
             // The producer's thread can wait for a connection, and then expires its records late.
             answerLimit = deliveryTimeout()

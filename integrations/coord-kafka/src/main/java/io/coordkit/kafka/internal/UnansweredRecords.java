@@ -36,7 +36,7 @@ final class UnansweredRecords {
         count++;
         Waiting waiting = new Waiting(record.partition(), record.key(), verdict, System.nanoTime());
         byTopic.computeIfAbsent(topic, any -> new LinkedHashSet<>()).add(waiting);
-        var unused = verdict.whenComplete((done, failure) -> answered(topic, waiting));
+        var _ = verdict.whenComplete((done, failure) -> answered(topic, waiting));
     }
 
     private synchronized void answered(String topic, Waiting waiting) {

@@ -126,9 +126,10 @@ final class UnavailablePartitions {
                     + " of the topic '" + topic + "'. Check the broker of that partition");
             return new Outage(failure, overdue.sent(), overdue.verdict(), overdue.sent());
         });
-        var unused = overdue.verdict().thenRun(() -> outages.remove(partition));
+        var _ = overdue.verdict().thenRun(() -> outages.remove(partition));
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
     private Optional<Exception> refusal(TopicPartition partition, boolean isRepeat, CompletableFuture<?> verdict)
             throws InterruptedException {
         Outage outage = outages.computeIfPresent(partition, (same, known) -> known.probedIfDue(verdict, isRepeat));
@@ -136,7 +137,7 @@ final class UnavailablePartitions {
             return Optional.empty();
         }
         if (outage.probe() == verdict) {
-            var unused = verdict.thenRun(() -> outages.remove(partition));
+            var _ = verdict.thenRun(() -> outages.remove(partition));
             return Optional.empty();
         }
         try {

@@ -56,10 +56,10 @@ final class WatchedProducer {
             }
             verdict.completeExceptionally(failed(record.topic(), null, e));
         } finally {
-            var unused = SharedTimer.failAfter(settings.answerLimit(), verdict);
+            var _ = SharedTimer.failAfter(settings.answerLimit(), verdict);
         }
         CompletableFuture<Boolean> result = new CompletableFuture<>();
-        var unused = verdict.whenComplete((done, failure) -> {
+        var _ = verdict.whenComplete((done, failure) -> {
             if (failure == null) {
                 result.complete(true);
             } else {
@@ -73,7 +73,7 @@ final class WatchedProducer {
     private void begin(ProducerRecord<String, byte[]> record, CompletableFuture<Boolean> verdict) {
         String topic = record.topic();
         int size = record.value() == null ? -1 : record.value().length;
-        var unused = producer.send(record, (position, failure) -> {
+        var _ = producer.send(record, (position, failure) -> {
             isDead = false;
             if (failure == null) {
                 acknowledged(size, position);

@@ -40,7 +40,7 @@ public final class OpenBaskets implements AutoCloseable {
     /** Gives back the baskets of services that have died, now and then every 10 s. */
     public static OpenBaskets in(Baskets baskets) {
         OpenBaskets open = new OpenBaskets(baskets);
-        var unused = open.thread.scheduleWithFixedDelay(open::round, 0, ROUND.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = open.thread.scheduleWithFixedDelay(open::round, 0, ROUND.toMillis(), TimeUnit.MILLISECONDS);
         return open;
     }
 

@@ -66,8 +66,7 @@ public final class OrderFeed implements CoordObserver, AutoCloseable {
             made.setDaemon(true);
             return made;
         });
-        var unused =
-                thread.scheduleWithFixedDelay(this::round, ROUND.toMillis(), ROUND.toMillis(), TimeUnit.MILLISECONDS);
+        var _ = thread.scheduleWithFixedDelay(this::round, ROUND.toMillis(), ROUND.toMillis(), TimeUnit.MILLISECONDS);
     }
 
     private void round() {
@@ -153,7 +152,7 @@ public final class OrderFeed implements CoordObserver, AutoCloseable {
         if (!willFollow.getAndSet(true)) {
             Duration delay = isWatched ? Duration.ZERO : UNWATCHED;
             submit(() -> {
-                var unused = thread.schedule(this::follow, delay.toMillis(), TimeUnit.MILLISECONDS);
+                var _ = thread.schedule(this::follow, delay.toMillis(), TimeUnit.MILLISECONDS);
             });
         }
     }

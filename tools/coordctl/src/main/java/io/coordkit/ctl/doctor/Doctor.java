@@ -133,7 +133,7 @@ public final class Doctor {
                 parts.keySet().stream().map(Finding::store).distinct().toList();
         return parts.entrySet().stream()
                 .map(each -> each.getKey().of(List.copyOf(each.getValue())))
-                .sorted(Comparator.comparing(
+                .sorted(Comparator.comparingInt(
                                 (Finding each) -> each.store().equals(SETTINGS) ? -1 : stores.indexOf(each.store()))
                         .thenComparing(Finding::level))
                 .toList();

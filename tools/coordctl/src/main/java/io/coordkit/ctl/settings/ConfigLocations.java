@@ -53,7 +53,7 @@ record ConfigLocations(List<Path> named, List<String> names, Set<String> ignored
                 .filter(location -> !location.isEmpty())
                 .filter(location -> !ignored.contains(location) && !ignored.contains(shown(location)))
                 .flatMap(location -> findOne(location, context, profiles).stream())
-                .sorted(Comparator.comparing(file -> file.profile() == null ? -1 : order.indexOf(file.profile())))
+                .sorted(Comparator.comparingInt(file -> file.profile() == null ? -1 : order.indexOf(file.profile())))
                 .toList();
     }
 

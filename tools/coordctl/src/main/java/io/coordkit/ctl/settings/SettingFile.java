@@ -12,6 +12,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -125,10 +126,9 @@ final class SettingFile extends ConfigDataResource {
         try {
             ConfigTreePropertySource tree = new ConfigTreePropertySource("tree", path);
             for (String key : tree.getPropertyNames()) {
-                Path file = ((TextResourceOrigin) tree.getOrigin(key))
-                        .getResource()
-                        .getFile()
-                        .toPath();
+                TextResourceOrigin origin = (TextResourceOrigin) Objects.requireNonNull(tree.getOrigin(key));
+                Path file =
+                        Objects.requireNonNull(origin.getResource()).getFile().toPath();
                 if (ignored.contains(file.toString())) {
                     continue;
                 }

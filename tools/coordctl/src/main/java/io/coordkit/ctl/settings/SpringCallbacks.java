@@ -1,6 +1,8 @@
 package io.coordkit.ctl.settings;
 
 import java.util.List;
+import java.util.Objects;
+import org.springframework.boot.bootstrap.BootstrapContext;
 import org.springframework.boot.context.config.ConfigData;
 import org.springframework.boot.context.config.ConfigDataLoader;
 import org.springframework.boot.context.config.ConfigDataLoaderContext;
@@ -28,17 +30,21 @@ final class SpringCallbacks implements ConfigDataLocationResolver<SettingFile>, 
 
     @Override
     public List<SettingFile> resolve(ConfigDataLocationResolverContext context, ConfigDataLocation location) {
-        return context.getBootstrapContext().get(ConfigFiles.class).find(context, location, null);
+        return files(context.getBootstrapContext()).find(context, location, null);
     }
 
     @Override
     public List<SettingFile> resolveProfileSpecific(
             ConfigDataLocationResolverContext context, ConfigDataLocation location, Profiles profiles) {
-        return context.getBootstrapContext().get(ConfigFiles.class).find(context, location, profiles);
+        return files(context.getBootstrapContext()).find(context, location, profiles);
     }
 
     @Override
     public ConfigData load(ConfigDataLoaderContext context, SettingFile file) {
-        return context.getBootstrapContext().get(ConfigFiles.class).read(file);
+        return files(context.getBootstrapContext()).read(file);
+    }
+
+    private static ConfigFiles files(BootstrapContext context) {
+        return Objects.requireNonNull(context.get(ConfigFiles.class));
     }
 }

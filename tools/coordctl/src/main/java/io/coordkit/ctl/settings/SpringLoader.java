@@ -7,8 +7,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import org.jspecify.annotations.Nullable;
-import org.springframework.boot.BootstrapRegistry.InstanceSupplier;
-import org.springframework.boot.DefaultBootstrapContext;
+import org.springframework.boot.bootstrap.BootstrapRegistry.InstanceSupplier;
+import org.springframework.boot.bootstrap.DefaultBootstrapContext;
 import org.springframework.boot.context.config.ConfigDataEnvironmentPostProcessor;
 import org.springframework.boot.context.config.ConfigDataException;
 import org.springframework.boot.context.config.InactiveConfigDataAccessException;
@@ -18,6 +18,7 @@ import org.springframework.core.env.MapPropertySource;
 import org.springframework.core.env.PropertySource;
 import org.springframework.core.env.StandardEnvironment;
 import org.springframework.core.env.SystemEnvironmentPropertySource;
+import org.springframework.core.io.DefaultResourceLoader;
 
 /** One run of Spring Boot's loader, on an environment that has only the given sources. */
 final class SpringLoader extends AbstractEnvironment {
@@ -55,7 +56,7 @@ final class SpringLoader extends AbstractEnvironment {
         DefaultBootstrapContext context = new DefaultBootstrapContext();
         context.register(ConfigFiles.class, InstanceSupplier.of(files));
         try {
-            ConfigDataEnvironmentPostProcessor.applyTo(environment, null, context);
+            ConfigDataEnvironmentPostProcessor.applyTo(environment, new DefaultResourceLoader(), context);
         } catch (BindException | ConfigDataException | IllegalArgumentException | IllegalStateException e) {
             // Other causes can quote a value.
             Throwable shown = e.getCause() instanceof InactiveConfigDataAccessException inactive ? inactive : e;

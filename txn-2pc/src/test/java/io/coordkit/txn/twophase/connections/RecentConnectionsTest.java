@@ -64,7 +64,7 @@ class RecentConnectionsTest {
 
     private boolean isUsedWithoutCheck() {
         int before = checks.get();
-        long unused = use();
+        long _ = use();
         return checks.get() == before;
     }
 

@@ -73,7 +73,7 @@ class MissingStandbyTest {
     }
 
     private void loseStandby() {
-        var unused = operator.scheduleWithFixedDelay(
+        var _ = operator.scheduleWithFixedDelay(
                 () -> shop.query("SELECT pg_cancel_backend(pid) FROM pg_stat_activity WHERE wait_event = 'SyncRep'"),
                 0,
                 50,

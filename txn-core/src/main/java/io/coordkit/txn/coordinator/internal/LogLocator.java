@@ -43,7 +43,7 @@ final class LogLocator {
     void readNow(boolean isAlsoOnMySql) {
         alsoOnMySql = isAlsoOnMySql;
         try {
-            var unused = runtime.threads().askLog(this::read);
+            var _ = runtime.threads().askLog(this::read);
         } catch (TxnException e) {
             log.debug("The log has not said yet where it is", e);
         }

@@ -67,7 +67,7 @@ public final class NonBlockingInquiries implements InquiryEndpoint {
         if (answer.isDone()) {
             return; // the outcome query has timed out
         }
-        var unused = CompletableFuture.completedFuture(inquiry)
+        var _ = CompletableFuture.completedFuture(inquiry)
                 .thenCompose(home::ask)
                 .whenComplete((reply, failure) -> {
                     if (failure != null) {

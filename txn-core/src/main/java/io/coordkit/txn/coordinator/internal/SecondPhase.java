@@ -155,31 +155,38 @@ final class SecondPhase {
             return;
         }
         note(branch, attempt, reply instanceof BranchReply.Done, AnswerText.line(reply, failure));
-        if (reply instanceof BranchReply.Done) {
-            if (open.decrementAndGet() == 0) {
-                acknowledged.run();
+        switch (reply) {
+            case BranchReply.Done _ -> {
+                if (open.decrementAndGet() == 0) {
+                    acknowledged.run();
+                }
+                branchEnded();
             }
-            branchEnded();
-        } else if (reply instanceof BranchReply.Refused refused && refused.code() == Code.STALE_EPOCH) {
-            runtime.threads().onLogThread(() -> stale(branch, attempt, refused));
-        } else if (reply instanceof BranchReply.Refused refused && refused.code() == Code.HEURISTIC) {
-            diverged.add(branch.id());
-            giveUp(branch, attempt, AnswerText.line(refused, null));
-        } else if (reply instanceof BranchReply.Refused refused) {
-            refused(branch, attempt, refused);
-        } else {
-            Duration delay = runtime.delay(attempt);
-            log.warn(
-                    "Transaction {} branch {} ({}): {} attempt {} failed: {}. {}{}",
-                    transaction.gid(),
-                    branch.id(),
-                    branch.participant(),
-                    operation(),
-                    attempt,
-                    AnswerText.line(reply, failure),
-                    next(attempt, delay),
-                    AnswerText.isSilence(failure) ? AFTER_SILENCE : "");
-            repeat(branch, attempt, delay);
+            case BranchReply.Refused refused
+            when refused.code() == Code.STALE_EPOCH ->
+                runtime.threads().onLogThread(() -> stale(branch, attempt, refused));
+
+            case BranchReply.Refused refused
+            when refused.code() == Code.HEURISTIC -> {
+                diverged.add(branch.id());
+                giveUp(branch, attempt, AnswerText.line(refused, null));
+            }
+            case BranchReply.Refused refused -> refused(branch, attempt, refused);
+
+            case null, default -> {
+                Duration delay = runtime.delay(attempt);
+                log.warn(
+                        "Transaction {} branch {} ({}): {} attempt {} failed: {}. {}{}",
+                        transaction.gid(),
+                        branch.id(),
+                        branch.participant(),
+                        operation(),
+                        attempt,
+                        AnswerText.line(reply, failure),
+                        next(attempt, delay),
+                        AnswerText.isSilence(failure) ? AFTER_SILENCE : "");
+                repeat(branch, attempt, delay);
+            }
         }
         attemptEnded(attempt); // last, so that a caller who closes the coordinator next leaves nothing unfinished
     }

@@ -113,12 +113,13 @@ final class SecondPhases implements TxnOperatorView.Owner {
                 running.put(gid, new Running(transaction.epoch(), traceparent, phase::progress, phase::stop, end));
         if (earlier != null) {
             earlier.stopCalls().run();
-            var unused = end.thenAccept(earlier.end()::complete); // callers may still wait for it
+            var _ = end.thenAccept(earlier.end()::complete); // callers may still wait for it
         }
         observeDecision(transaction, start);
         return phase.start(end);
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
     private void keepOnlyProgress(String gid, List<BranchProgress> progress, CompletableFuture<Boolean> end) {
         Running full = running.get(gid);
         if (full == null || full.end() != end) {

@@ -26,7 +26,7 @@ record StartedPhase(
     StartedPhase and(StartedPhase cancels) {
         return new StartedPhase(
                 CompletableFuture.allOf(answered, cancels.answered),
-                end.thenCombine(cancels.end, (acknowledged, unused) -> acknowledged),
+                end.thenCombine(cancels.end, (acknowledged, _) -> acknowledged),
                 unacknowledged);
     }
 }

@@ -51,7 +51,7 @@ final class OrderWebhook implements AutoCloseable {
 
     /** Runs until the process is killed, or its parent has ended. */
     public static void main(String[] arguments) throws IOException {
-        var unused = new OrderWebhook(arguments[0], OrderMarks.of("sender", arguments));
+        var _ = new OrderWebhook(arguments[0], OrderMarks.of("sender", arguments));
         System.in.readAllBytes();
         Runtime.getRuntime().halt(1);
     }

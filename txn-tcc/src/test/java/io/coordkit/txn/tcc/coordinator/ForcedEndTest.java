@@ -111,7 +111,7 @@ class ForcedEndTest {
                         .maxAttempts(1)
                         .participant("rooms", new Unreached(rooms, commit))
                         .open()) {
-            var unused = tcc.begin("trip").timeout(WAIT).run(tx -> tx.enlist(ROOMS, "single"));
+            var _ = tcc.begin("trip").timeout(WAIT).run(tx -> tx.enlist(ROOMS, "single"));
             Patiently.await(
                     "the mark", WAIT, () -> !tcc.admin().needingAttention(1).isEmpty());
 

@@ -189,7 +189,7 @@ class RetryTest {
                     .open()) {
                 first.begin(gid).timeout(MAX_WAIT).awaitPhase2(Duration.ZERO).run(order("first", "book"));
                 TxnService.Run again = () -> tcc.begin(gid).timeout(MAX_WAIT).run(order("first", "book"));
-                var unused = confirm.completeOnTimeout(new BranchReply.Done(), 200, TimeUnit.MILLISECONDS);
+                var _ = confirm.completeOnTimeout(new BranchReply.Done(), 200, TimeUnit.MILLISECONDS);
 
                 assertThat(once ? tcc.runOnce(gid, MAX_WAIT, again) : again.run())
                         .isInstanceOf(Outcome.Committed.class);

@@ -110,7 +110,7 @@ abstract class ConfirmListCases {
             hasBegun.complete(true);
             return mayEnd.join().toString();
         };
-        var unused = send(call("busy", TRY, "nothing"));
+        var _ = send(call("busy", TRY, "nothing"));
         Patiently.await("the try runs", MAX_WAIT, hasBegun::isDone);
         List<CompletableFuture<String>> answers = calls.stream().map(this::send).toList();
         mayEnd.complete(true);

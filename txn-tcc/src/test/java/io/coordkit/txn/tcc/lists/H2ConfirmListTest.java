@@ -50,7 +50,7 @@ class H2ConfirmListTest extends ConfirmListCases {
             }
             return mayEnd.join().toString();
         };
-        var unused = send(call("victim", Operation.TRY));
+        var _ = send(call("victim", Operation.TRY));
         Patiently.await("the try is repeated", MAX_WAIT, () -> runs.get() == 2);
 
         List<CompletableFuture<String>> answers =

@@ -224,7 +224,7 @@ public final class RedissonConnection implements RedisConnection {
 
     @Override
     public void unsubscribe(String channel) {
-        var unused = topic(channel).removeAllListenersAsync();
+        var _ = topic(channel).removeAllListenersAsync();
     }
 
     private RTopic topic(String channel) {

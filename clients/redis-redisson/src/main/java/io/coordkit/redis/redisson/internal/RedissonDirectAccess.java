@@ -104,7 +104,7 @@ final class RedissonDirectAccess implements DirectAccess {
 
         @Override
         public void asking() {
-            var unused = send(ANSWER_LIMIT, RedisCommands.ASKING);
+            var _ = send(ANSWER_LIMIT, RedisCommands.ASKING);
         }
 
         @Override
@@ -129,7 +129,7 @@ final class RedissonDirectAccess implements DirectAccess {
 
         @Override
         public CompletionStage<?> close() {
-            var unused = connection.closeAsync();
+            var _ = connection.closeAsync();
             return CompletableFuture.completedStage(null);
         }
     }

@@ -101,7 +101,7 @@ final class RedissonPipeline {
         }
         CompletableFuture<RedisConnection> borrowed = primary.connectionWriteOp(evalSha);
         if (!borrowed.isDone() || borrowed.isCompletedExceptionally()) {
-            var unused = borrowed.thenAccept(primary::releaseWrite);
+            var _ = borrowed.thenAccept(primary::releaseWrite);
             return null;
         }
         Loan loan = new Loan(primary, borrowed.join());

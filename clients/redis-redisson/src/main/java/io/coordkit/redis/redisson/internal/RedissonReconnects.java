@@ -54,7 +54,7 @@ final class RedissonReconnects {
         CommandData<?, ?> running = last == null ? connection.getCurrentCommand() : last;
         CompletableFuture<?> idle = running == null ? CompletableFuture.completedFuture(null) : running.getPromise();
         CompletableFuture<Boolean> closed = new CompletableFuture<>();
-        var unused = idle.whenComplete((answer, failure) -> channel.close().addListener(done -> closed.complete(true)));
+        var _ = idle.whenComplete((answer, failure) -> channel.close().addListener(done -> closed.complete(true)));
         return closed;
     }
 
@@ -90,7 +90,7 @@ final class RedissonReconnects {
             return;
         }
         var channel = connection.getChannel();
-        var unused = connection
+        var _ = connection
                 .async(PING_LIMIT.toMillis(), StringCodec.INSTANCE, RedisCommands.PING)
                 .whenComplete((answer, failure) -> {
                     if (failure != null && RedissonFailure.isTimeout(failure) && mayClose.getAsBoolean()) {

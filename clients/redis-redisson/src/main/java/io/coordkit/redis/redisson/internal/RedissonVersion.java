@@ -76,7 +76,7 @@ final class RedissonVersion {
             redisson.getServiceManager().getCfg().setLazyInitialization(false);
             manager.connect();
         } else {
-            var unused = manager.getEntrySet();
+            var _ = manager.getEntrySet();
         }
     }
 

@@ -34,6 +34,7 @@ public final class ConnectionUnwrapper {
     }
 
     /** False also if a wrapper hides the driver's connections, or the driver is unknown. */
+    @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
     public static boolean areDifferent(Connection one, Connection other) throws SQLException {
         for (String type : DRIVERS) {
             Optional<DriverTypes.Unwrapped> first = DriverTypes.unwrap(innermost(one), type);

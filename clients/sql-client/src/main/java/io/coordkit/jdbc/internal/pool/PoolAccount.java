@@ -36,6 +36,7 @@ public final class PoolAccount implements PoolLoad {
         this.pool = pool;
     }
 
+    @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
     public static PoolAccount of(KnownPool pool) {
         synchronized (ALL) {
             ALL.removeIf(each -> each.refersTo(null));

@@ -58,7 +58,7 @@ public final class ReservedConnection {
         synchronized (this) {
             waiting.add(borrower);
         }
-        var unused = borrower.whenComplete((connection, failure) -> forgetServed());
+        var _ = borrower.whenComplete((connection, failure) -> forgetServed());
         RawConnection free = take();
         if (free != null) {
             giveBack(free);

@@ -37,6 +37,7 @@ public final class ReservedConnections {
         }
 
         /** A wrapper may have prepared the connection for the tenant of one Coordkit instance. */
+        @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
         boolean serves(DataSource otherSource, Object otherKit, ConnectionUse otherUse) {
             return use == otherUse
                     && use != ConnectionUse.RENEWALS
@@ -49,6 +50,7 @@ public final class ReservedConnections {
     public record Share(ReservedConnection reserved, Runnable release) {}
 
     /** Starts to use a reserved connection of the pool. Empty if the pool is too small for another one. */
+    @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
     public static Optional<Share> join(
             DataSource source, Object kit, Threads threads, KnownPool pool, ConnectionUse use) {
         int size = pool.size();
@@ -83,6 +85,7 @@ public final class ReservedConnections {
     }
 
     /** The use of each reserved connection of the pool. */
+    @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
     static Stream<ConnectionUse> uses(KnownPool pool) {
         return ALL.stream()
                 .filter(each -> each.pool.identity() == pool.identity())

@@ -57,6 +57,7 @@ public final class JoinedConnections {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
         public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
             Object first = arguments == null ? null : arguments[0];
             return switch (method.getName()) {

@@ -205,6 +205,7 @@ public final class RestrictedConnection {
         }
 
         @Override
+        @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
         public @Nullable Object invoke(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
             return switch (method.getName()) {
                 case "equals" -> arguments != null && proxy == arguments[0];

@@ -64,6 +64,7 @@ final class TenantDetector {
     }
 
     /** A router unwraps to the pool of this thread's tenant. */
+    @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
     private static boolean isRoutedToSamePool(ConnectionBorrower connections) {
         return connections
                 .knownPool()

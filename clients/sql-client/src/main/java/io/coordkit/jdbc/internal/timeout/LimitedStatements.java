@@ -138,7 +138,7 @@ public class LimitedStatements extends Statements {
 
     /** As {@link #execute}, but the statement is also ended on the server after the given time. */
     public final void executeWithin(Duration limit, String sql) throws SQLException {
-        var unused = limitedTo(limit, () -> {
+        var _ = limitedTo(limit, () -> {
             execute(sql);
             return true;
         });

@@ -265,6 +265,7 @@ final class EntityCopy {
     }
 
     /** Does not cascade either. A flush would delete the rows of a collection without an owner, so those go too. */
+    @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
     void detach() {
         context.forEachCollectionEntry(
                 (collection, known) -> {

@@ -77,7 +77,7 @@ final class LockRequests {
             return LockFutures.await(request);
         } catch (InterruptedException e) {
             request.cancel(false);
-            var unused = request.thenAccept(Hold::close);
+            var _ = request.thenAccept(Hold::close);
             throw e;
         }
     }
@@ -104,7 +104,7 @@ final class LockRequests {
 
         /** Runs the action on the thread on which the method is to start. */
         void whenAnswered(BiConsumer<Hold, Throwable> action) {
-            var unused = hold.whenCompleteAsync(action, executor);
+            var _ = hold.whenCompleteAsync(action, executor);
         }
     }
 

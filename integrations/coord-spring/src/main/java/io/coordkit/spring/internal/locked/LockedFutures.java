@@ -38,7 +38,7 @@ record LockedFutures(LockRequests requests, ThreadHolds holds, ObjectProvider<Ta
             }
         });
         LockRequests.Request request = requests.acquireAsync(call, holds::find);
-        var unused = result.whenComplete((value, failure) -> request.hold().cancel(false));
+        var _ = result.whenComplete((value, failure) -> request.hold().cancel(false));
         request.whenAnswered((hold, failure) -> {
             if (failure == null) {
                 granted.set(hold);
@@ -96,7 +96,7 @@ record LockedFutures(LockRequests requests, ThreadHolds holds, ObjectProvider<Ta
         }
         // A future that has already ended was covered by the check at the end of the method.
         boolean checked = own == null || (own instanceof Future<?> future && isDone(future));
-        var unused = endOf(own).whenComplete((value, thrown) -> {
+        var _ = endOf(own).whenComplete((value, thrown) -> {
             Throwable cause = thrown == null ? null : Causes.unwrap(thrown);
             Throwable failure = checked ? cause : work.lossOr(cause);
             var unusedRelease = work.release().thenRun(() -> {

@@ -116,7 +116,7 @@ final class LockedMethod {
             throw refused("atLeast must not be longer than atMost");
         }
         try {
-            var unused = LockOptions.DEFAULTS.withTtl(end);
+            var _ = LockOptions.DEFAULTS.withTtl(end);
         } catch (IllegalArgumentException e) {
             throw refused("atMost has the limits of a TTL: " + e.getMessage());
         }

@@ -140,7 +140,7 @@ final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
     }
 
     private List<LockedMethod> methodsOf(Class<?> type) {
-        return types.computeIfAbsent(type, unused -> {
+        return types.computeIfAbsent(type, _ -> {
             if (!AnnotationUtils.isCandidateClass(type, Locked.class)) {
                 return List.of();
             }
@@ -156,7 +156,7 @@ final class LockedPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProc
     }
 
     private LockedMethod read(Method method) {
-        return methods.computeIfAbsent(method, unused -> LockedMethod.of(method, environment));
+        return methods.computeIfAbsent(method, _ -> LockedMethod.of(method, environment));
     }
 
     /** The lock client may depend on beans with locked methods, so it is not needed before all of them exist. */

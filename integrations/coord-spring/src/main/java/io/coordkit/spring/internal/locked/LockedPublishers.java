@@ -125,7 +125,7 @@ record LockedPublishers(LockRequests requests, ThreadHolds holds, BeanFactory be
             if (work.hold().isHeld()) {
                 return work.release();
             }
-            var unused = started.thenRun(() -> afterCancelledWork.accept(() -> {
+            var _ = started.thenRun(() -> afterCancelledWork.accept(() -> {
                 var unusedRelease = work.release();
             }));
             return CompletableFuture.completedFuture(null);
@@ -141,9 +141,9 @@ record LockedPublishers(LockRequests requests, ThreadHolds holds, BeanFactory be
         private void end(CompletableFuture<Hold> request) {
             if (decided.compareAndSet(false, true)) {
                 request.cancel(false);
-                var unused = request.thenAccept(Hold::close);
+                var _ = request.thenAccept(Hold::close);
             } else {
-                var unused = started.thenAccept(work -> afterCancelledWork.accept(work::close));
+                var _ = started.thenAccept(work -> afterCancelledWork.accept(work::close));
             }
         }
     }

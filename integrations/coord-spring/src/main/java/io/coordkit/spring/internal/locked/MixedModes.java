@@ -14,7 +14,7 @@ final class MixedModes {
 
     void add(LockedMethod method) {
         method.name().pattern().ifPresent(pattern -> {
-            LockedMethod first = firstByPattern.computeIfAbsent(pattern, unused -> method);
+            LockedMethod first = firstByPattern.computeIfAbsent(pattern, _ -> method);
             if ((first.mode() == Mode.MUTEX) != (method.mode() == Mode.MUTEX)) {
                 throw method.refused("it does not exclude " + first + ", because a mutex and a read-write lock of the"
                         + " same name are different locks. Set mode = WRITE on the methods that have no mode. If they"

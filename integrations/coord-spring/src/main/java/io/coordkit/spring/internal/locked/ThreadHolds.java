@@ -135,7 +135,7 @@ final class ThreadHolds {
         @Nullable
         Object call(Hold given) throws Exception {
             try {
-                hold.<Boolean, Exception>call(unused -> proceed(given));
+                hold.<Boolean, Exception>call(_ -> proceed(given));
             } catch (LockLostException lost) {
                 if (lost.equals(failure)) { // another lock
                     throw lost;

@@ -92,7 +92,7 @@ final class OuterTransactions implements AutoCloseable {
             private boolean isCommitted;
             private boolean isOverdue;
 
-            /** Without a manager of JDBC or JPA, JTA or another library may have a transaction on the data source. */
+            // Without a manager of JDBC or JPA, JTA or another library may have a transaction on the data source.
             @Override
             public boolean isComplete() {
                 return manager.isPresent();

@@ -34,23 +34,24 @@ final class Json {
     }
 
     private static void write(Object value, JsonGenerator json) throws IOException {
-        if (value instanceof Map<?, ?> map) {
-            json.writeStartObject();
-            for (Map.Entry<?, ?> entry : map.entrySet()) {
-                json.writeFieldName(entry.getKey().toString());
-                write(entry.getValue(), json);
+        switch (value) {
+            case Map<?, ?> map -> {
+                json.writeStartObject();
+                for (Map.Entry<?, ?> entry : map.entrySet()) {
+                    json.writeFieldName(entry.getKey().toString());
+                    write(entry.getValue(), json);
+                }
+                json.writeEndObject();
             }
-            json.writeEndObject();
-        } else if (value instanceof List<?> list) {
-            json.writeStartArray();
-            for (Object element : list) {
-                write(element, json);
+            case List<?> list -> {
+                json.writeStartArray();
+                for (Object element : list) {
+                    write(element, json);
+                }
+                json.writeEndArray();
             }
-            json.writeEndArray();
-        } else if (value instanceof Boolean flag) {
-            json.writeBoolean(flag);
-        } else {
-            json.writeString(String.valueOf(value));
+            case Boolean flag -> json.writeBoolean(flag);
+            case null, default -> json.writeString(String.valueOf(value));
         }
     }
 

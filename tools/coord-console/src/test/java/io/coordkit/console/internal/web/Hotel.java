@@ -143,7 +143,7 @@ final class Hotel implements AutoCloseable {
     /** Starts the saga {@code trip-1}, and waits until it needs attention. */
     SagaRun travel() throws InterruptedException {
         SagaRun run = kit.sagas().start(trip, "trip-1", BOOKING);
-        var unused = run.await(Shop.MAX_WAIT);
+        var _ = run.await(Shop.MAX_WAIT);
         return run;
     }
 

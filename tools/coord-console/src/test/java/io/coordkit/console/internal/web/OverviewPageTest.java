@@ -94,7 +94,7 @@ class OverviewPageTest extends InBrowser {
                     .then(SagaStep.<String>local(longName, (step, input) -> {
                         throw new IOException("out of order");
                     }));
-            var unused = shop.kit.sagas().register(wide).start(wide, longName, "");
+            var _ = shop.kit.sagas().register(wide).start(wide, longName, "");
             shop.kit
                     .outbox()
                     .inTransaction(
@@ -119,7 +119,7 @@ class OverviewPageTest extends InBrowser {
                 FailingBranch branch = new FailingBranch(true, Operation.CONFIRM)) {
             shop.order("order-1", "inventory");
             shop.order("order-2", "inventory");
-            var unused = branch.section().act(new ActionRequest("stop", "order-1/1", "", "ada", "to check"));
+            var _ = branch.section().act(new ActionRequest("stop", "order-1/1", "", "ada", "to check"));
             open(LiveSections.of(LiveParts.of(shop.kit)).get(0), branch.section());
 
             browser.await("#states [data-state=trouble]", "to resolve");

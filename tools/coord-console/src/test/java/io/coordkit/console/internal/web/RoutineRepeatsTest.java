@@ -89,7 +89,7 @@ class RoutineRepeatsTest {
                 shop.repaired.add("mail");
             }
 
-            var unused = answer.completeOnTimeout(true, 300, TimeUnit.MILLISECONDS);
+            var _ = answer.completeOnTimeout(true, 300, TimeUnit.MILLISECONDS);
 
             assertThat(act(section, "skip", id, seen)).isEqualTo(expected);
             assertThat(admin.skipped("", 1)).hasSize(succeeds ? 0 : 1);
@@ -120,7 +120,7 @@ class RoutineRepeatsTest {
                 "coordkit.tcc.participants.bank", "app:both");
         try (Coordkit kit = Patiently.open(
                 () -> Coordkit.open(CoordkitConfig.fromMap(settings).withClients(Map.of("both", both))))) {
-            var unused = kit.tcc()
+            var _ = kit.tcc()
                     .begin("order")
                     .timeout(Shop.MAX_WAIT)
                     .awaitPhase2(Duration.ZERO)

@@ -114,7 +114,7 @@ final class Shop implements AutoCloseable {
 
     /** Starts a saga, and waits until it has stopped in this step. */
     void checkout(String id, String step) {
-        var unused = kit.sagas().start(checkout, id, step);
+        var _ = kit.sagas().start(checkout, id, step);
         Patiently.await(
                 "the saga stops",
                 MAX_WAIT,

@@ -93,7 +93,7 @@ class WorkByHandTest extends ByVisibleWords {
 
     @Test
     void runbook_opensAtTheEntryOfTheItem() throws Exception {
-        var unused = hotel.travel();
+        var _ = hotel.travel();
         openItem("trip-1");
         assertThat(browser.text("#facts")).contains("Started").doesNotContain("Age", "docs/");
 
@@ -146,7 +146,7 @@ class WorkByHandTest extends ByVisibleWords {
 
     @Test
     void lostSignal_isSentByHand_andTheLateWebhookIsARepeat() throws Exception {
-        var unused = hotel.awaitPayment("stay-1");
+        var _ = hotel.awaitPayment("stay-1");
         open(Parcels.OWNER, LiveSections.of(LiveParts.of(hotel.kit)), false);
         see("Nothing needs attention.");
         choose("Sagas");
@@ -181,7 +181,7 @@ class WorkByHandTest extends ByVisibleWords {
 
     @Test
     void mistypedResult_isRefusedInTheDialog_andTheRightOneIsRefunded() throws Exception {
-        var unused = hotel.travel();
+        var _ = hotel.travel();
         openItem("trip-1");
         see("step 'pay' has failed.");
         see("status 500");
@@ -217,7 +217,7 @@ class WorkByHandTest extends ByVisibleWords {
 
     @Test
     void mistypedResult_inAToolWithoutTheCodec_needsAttentionAgain() throws Exception {
-        var unused = hotel.travel();
+        var _ = hotel.travel();
         try (SagaAdmin detached = SqlSagas.builder(hotel.pool).openAdmin()) {
             open(new SagaSection(() -> detached));
             choose("trip-1");
@@ -244,7 +244,7 @@ class WorkByHandTest extends ByVisibleWords {
     void refundByHand_isNotRepeated() throws Exception {
         hotel.repair();
         hotel.refundsFail = true;
-        var unused = hotel.travel();
+        var _ = hotel.travel();
         openItem("trip-1");
         act("Stop the call");
         see(SettleChoice.COMPENSATION_DONE.text());
@@ -266,7 +266,7 @@ class WorkByHandTest extends ByVisibleWords {
 
     @Test
     void callWithoutEffect_isMadeOnceMore() throws Exception {
-        var unused = hotel.travel();
+        var _ = hotel.travel();
         openItem("trip-1");
         act("Stop the call");
         hotel.repair();

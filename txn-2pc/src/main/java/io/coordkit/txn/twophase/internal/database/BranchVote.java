@@ -2,7 +2,6 @@ package io.coordkit.txn.twophase.internal.database;
 
 import static java.util.Objects.requireNonNull;
 
-import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.jdbc.internal.xa.XaSession;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -72,7 +71,7 @@ record BranchVote(
         Thread thread = Thread.currentThread();
         return plan != null
                 && thread.equals(plan.voter())
-                && !Threads.isVirtual(thread)
+                && !thread.isVirtual()
                 && (includesCheck() || includesEnd() || decides());
     }
 

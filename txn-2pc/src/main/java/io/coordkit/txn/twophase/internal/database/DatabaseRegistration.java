@@ -91,7 +91,7 @@ final class DatabaseRegistration {
 
     /** @throws TxnException if the database is not registered yet */
     void requireComplete() {
-        Facts unused = facts();
+        Facts _ = facts();
     }
 
     /** @throws TxnException if the database is not registered yet */

@@ -93,7 +93,7 @@ final class MySqlVotes implements DecidingCommit {
             return Optional.of("its driver has the option pinGlobalTxToPhysicalConnection. Remove that option");
         }
         try {
-            var unused = session.afterStatements(row -> true, "DO 0; SELECT 1");
+            var _ = session.afterStatements(row -> true, "DO 0; SELECT 1");
             return Optional.empty();
         } catch (SQLException e) {
             if (SqlFailureKind.of(e) == SqlFailureKind.LOST_CONNECTION || e instanceof SQLTimeoutException) {
@@ -163,7 +163,7 @@ final class MySqlVotes implements DecidingCommit {
         String statements = "DO 0; " + insert.statement() + "; XA END " + id + "; XA COMMIT " + id + " ONE PHASE; "
                 + closeIfIdle(idleTimeout) + "; SELECT 1";
         try {
-            var unused = session.limitedTo(
+            var _ = session.limitedTo(
                     timeLeft, () -> session.afterStatements(row -> true, statements, insert.arguments()));
             isHeld = false;
             return Result.COMMITTED;

@@ -66,21 +66,26 @@ public final class ChangeCodec {
         ByteArrayOutputStream bytes = new ByteArrayOutputStream();
         int kind;
         try (DataOutputStream body = new DataOutputStream(bytes)) {
-            if (change instanceof LogChange.Chain chain) {
-                kind = CHAIN;
-                body.writeLong(chain.previous());
-                body.writeLong(chain.previousEnd());
-                body.writeLong(chain.oldest());
-            } else if (change instanceof LogChange.Put put) {
-                kind = PUT_WITH_FACTS;
-                writeEntry(body, put.entry());
-                writeFacts(body, put.entry().facts());
-            } else if (change instanceof LogChange.Finished finished) {
-                kind = FINISHED;
-                writeGids(body, finished.gids());
-            } else {
-                kind = FORGOTTEN;
-                writeGids(body, ((LogChange.Forgotten) change).gids());
+            switch (change) {
+                case LogChange.Chain chain -> {
+                    kind = CHAIN;
+                    body.writeLong(chain.previous());
+                    body.writeLong(chain.previousEnd());
+                    body.writeLong(chain.oldest());
+                }
+                case LogChange.Put put -> {
+                    kind = PUT_WITH_FACTS;
+                    writeEntry(body, put.entry());
+                    writeFacts(body, put.entry().facts());
+                }
+                case LogChange.Finished finished -> {
+                    kind = FINISHED;
+                    writeGids(body, finished.gids());
+                }
+                case LogChange.Forgotten forgotten -> {
+                    kind = FORGOTTEN;
+                    writeGids(body, forgotten.gids());
+                }
             }
         }
         out.writeByte(kind);

@@ -174,7 +174,7 @@ public final class LogWriter implements AutoCloseable {
             queue.add(last);
         }
         try {
-            var unused = Uninterruptibly.get(ended, CLOSE_TIMEOUT);
+            var _ = Uninterruptibly.get(ended, CLOSE_TIMEOUT);
         } catch (ExecutionException | TimeoutException e) {
             logger.warn(
                     "The transaction log has not closed within {}. Its thread ends when the disk answers",

@@ -96,7 +96,7 @@ public final class ParticipantWorkers {
         }
         Job undone = call.undoes().map(jobs::get).orElse(null);
         if (undone != null && !undone.end(undone::cancelled) && callsLockTheirRow) {
-            var unused = undone.answer.whenComplete((reply, failure) -> job.enqueue());
+            var _ = undone.answer.whenComplete((reply, failure) -> job.enqueue());
         } else if (!joinsGroup(job)) {
             job.enqueue();
         }
@@ -127,7 +127,7 @@ public final class ParticipantWorkers {
             Job earlier, Supplier<CompletableFuture<TryReply>> repeat, CompletableFuture<TryReply> answer) {
         if (!earlier.answer.isDone() && earlier.isOvertaken.getAsBoolean()) {
             jobs.remove(earlier.call.key(), earlier);
-            var unused = repeat.get().whenComplete((reply, failure) -> {
+            var _ = repeat.get().whenComplete((reply, failure) -> {
                 if (failure == null) {
                     answer.complete(reply);
                 } else {
@@ -170,7 +170,7 @@ public final class ParticipantWorkers {
         @Override
         public void enqueue() {
             CompletableFuture<Boolean> hasTurn = new CompletableFuture<>();
-            var unused = hasTurn.whenComplete((mayRun, closed) -> {
+            var _ = hasTurn.whenComplete((mayRun, closed) -> {
                 if (closed == null && mayRun) {
                     runInBudget();
                 } else {
@@ -246,7 +246,7 @@ public final class ParticipantWorkers {
             if (hasBegun.getAndSet(true)) {
                 return false;
             }
-            var unused = answer.completeAsync(
+            var _ = answer.completeAsync(
                     () -> {
                         try (pass) {
                             return way.get();

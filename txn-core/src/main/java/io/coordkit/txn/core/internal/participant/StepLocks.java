@@ -98,7 +98,7 @@ public final class StepLocks implements AutoCloseable {
         if (earlier != null) {
             return earlier.copy();
         }
-        var unused = CompletableFuture.completedFuture(withoutLocks)
+        var _ = CompletableFuture.completedFuture(withoutLocks)
                 .thenCompose(Supplier::get)
                 .thenCompose(
                         early -> early.map(CompletableFuture::completedFuture).orElseGet(() -> submit(call, step)))

@@ -41,7 +41,7 @@ public final class SharedDecisions {
         /** Returns a decision that reports this failure in place of a later one, because it may have been stored. */
         Decision inDoubtAfter(Exception lost) {
             CompletableFuture<TxnRecord> later = new CompletableFuture<>();
-            var unused = later.whenComplete((entry, failure) -> {
+            var _ = later.whenComplete((entry, failure) -> {
                 if (failure == null) {
                     answer.complete(entry);
                     return;
@@ -105,7 +105,7 @@ public final class SharedDecisions {
     }
 
     private void writeAlone(Decision decision) {
-        var unused = decision.answer()
+        var _ = decision.answer()
                 .completeAsync(() -> single.apply(decision.proposal(), decision.facts()), Runnable::run);
     }
 
