@@ -20,6 +20,11 @@
 
   <dependencies>
     <dependency>
+      <!-- Named here, because the older version that gRPC asks for makes Java warn of sun.misc.Unsafe. -->
+      <groupId>com.google.protobuf</groupId>
+      <artifactId>protobuf-java</artifactId>
+    </dependency>
+    <dependency>
       <groupId>io.coordkit</groupId>
       <artifactId>coord-api</artifactId>
     </dependency>

@@ -59,7 +59,7 @@ final class BranchIncidents extends Incidents {
         if (attempt == 1) {
             assertThat(seats.send(gid, Operation.TRY, 1).join()).isEqualTo(DONE);
         }
-        var unusedReply = seats.send(gid, Operation.CONFIRM, attempt);
+        var _ = seats.send(gid, Operation.CONFIRM, attempt);
     }
 
     @Override

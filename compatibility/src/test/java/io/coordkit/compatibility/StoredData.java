@@ -142,7 +142,7 @@ final class StoredData {
                     hold -> fence.enter(Shelf.GUARDED, hold),
                     ranges,
                     RedisIds.workers(redisson));
-            var unused = RedisLocks.using(redisson, Shelf.OPTIONS, CoordObserver.NONE)
+            var _ = RedisLocks.using(redisson, Shelf.OPTIONS, CoordObserver.NONE)
                     .mutex(Shelf.LOCK)
                     .acquireAsync(Duration.ofMinutes(1));
             Patiently.await(

@@ -50,6 +50,7 @@ final class PausedHolder implements AutoCloseable {
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
                 "-Xmx64m",
                 "-XX:+UseSerialGC",
+                "--enable-native-access=ALL-UNNAMED",
                 "-XX:TieredStopAtLevel=1",
                 // A later run recognizes the process by this directory.
                 "-Dcoordkit.samples.data=" + data.path().resolve(NAME),

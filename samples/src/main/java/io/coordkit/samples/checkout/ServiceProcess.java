@@ -68,6 +68,7 @@ public final class ServiceProcess implements AutoCloseable {
         command.addAll(length.jvmOptions());
         command.addAll(List.of(
                 "-XX:+UseSerialGC",
+                "--enable-native-access=ALL-UNNAMED",
                 // A later run recognizes the process by this directory.
                 "-Dcoordkit.samples.data=" + data.path().resolve(name),
                 main.getName()));

@@ -18,6 +18,9 @@ import java.util.regex.Pattern;
 final class OverridingSources {
     private static final String JSON = "spring.application.json";
 
+    /** In Spring Boot 4.2, a null in that JSON empties the value. In 3.5, it leaves the value to other sources. */
+    private static final String NULLS = "json-nulls";
+
     /** Start scripts pass variables such as {@code JAVA_OPTS} to the application. Java itself does not read them. */
     private static final Pattern OF_SCRIPTS =
             Pattern.compile("(?!COORDCTL_|MAVEN_|GRADLE_|JAVA_TOOL_|JDK_JAVA_|_JAVA_)\\w*(OPTS|OPTIONS|ARGS)");
@@ -46,27 +49,36 @@ final class OverridingSources {
         new ConfigSources(List.copyOf(sources), List.of())
                 .raw(JSON)
                 .filter(text -> !text.isBlank())
-                .ifPresent(text -> sources.add(positionOfJson, json(text)));
+                .ifPresent(text -> sources.addAll(positionOfJson, json(text, ignored)));
         return sources;
     }
 
     /** Spring's own reader would use Gson here, which turns the port 6379 into 6379.0. */
-    private static ConfigSource json(String text) {
+    private static List<ConfigSource> json(String text, Set<String> ignored) {
         String name = RelaxedKeys.variable(JSON);
         if (!text.strip().startsWith("{")) {
             throw new ConfigurationException(name + " must be a JSON object");
         }
         Map<String, String> values = new HashMap<>();
+        Map<String, String> nulls = new HashMap<>();
         try (JsonParser parser = new JsonFactory().createParser(text)) {
             for (JsonToken token = parser.nextToken(); token != null; token = parser.nextToken()) {
-                if (token.isScalarValue() && token != JsonToken.VALUE_NULL) { // null leaves the value to other sources
-                    values.put(key(parser.getParsingContext()).replaceFirst("^\\.", ""), parser.getText());
+                if (token.isScalarValue()) {
+                    String key = key(parser.getParsingContext()).replaceFirst("^\\.", "");
+                    if (token != JsonToken.VALUE_NULL) {
+                        values.put(key, parser.getText());
+                    } else if (!ignored.contains(NULLS)) {
+                        nulls.put(key, "");
+                    }
                 }
             }
         } catch (IOException e) { // not passed on, because it quotes the text
             throw new ConfigurationException(name + " is not valid JSON. Put keys and texts in double quotes");
         }
-        return ConfigSource.of(name, values);
+        return List.of(
+                ConfigSource.of(name, values),
+                ConfigSource.of("A null in " + name, nulls)
+                        .possible(new ConfigSource.Doubt(NULLS, "give an empty value with --set")));
     }
 
     private static String key(JsonStreamContext place) {

@@ -1,6 +1,7 @@
 package io.coordkit.ctl.settings;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.testkit.TestSize;
@@ -98,6 +99,18 @@ class SpringLoaderTest {
         assertThat(refused).isBetween(1, ROUNDS * KEYS.size() - 1);
     }
 
+    @Test
+    void aNullInJson_isRefusedBecauseVersionsOfSpringDiffer(@TempDir Path folder) throws IOException {
+        List<Path> files = List.of(Files.writeString(folder.resolve("application.yml"), "shop.kb: file"));
+        Map<String, String> variables = Map.of("SPRING_APPLICATION_JSON", "{\"shop\": {\"kb\": null}}");
+
+        assertThatThrownBy(() -> read(folder, variables).property("shop.kb"))
+                .hasMessageContainingAll("A null in SPRING_APPLICATION_JSON", "shop.kb", "--ignore 'json-nulls'");
+        assertThat(ApplicationSettings.read(files, null, null, List.of(), List.of("json-nulls"), variables)
+                        .property("shop.kb"))
+                .contains("file");
+    }
+
     private static ApplicationSettings read(Path home, Map<String, String> variables) {
         return ApplicationSettings.read(
                 List.of(home.resolve("application.yml")), null, null, List.of(), List.of(), variables);
@@ -130,7 +143,7 @@ class SpringLoaderTest {
                 "SPRING_CONFIG_ADDITIONAL_LOCATION",
                 pick(location(home), "optional:" + home + "/site/;optional:" + home + "/c.yml"),
                 "SPRING_APPLICATION_JSON",
-                "{\"shop\":\t{\"ka\": \"json\\/\", \"kb\": null}}",
+                "{\"shop\":\t{\"ka\": \"json\\/\"}}",
                 "SHOP_KA",
                 "variable"));
         new TreeMap<>(variables)
