@@ -14,8 +14,7 @@ public final class QuickJvm {
             "-XX:C1MaxInlineSize=12", // less inlining makes compiling cheaper
             "-XX:+UseSerialGC",
             "-Xmn16m", // the first use of each page of memory is expensive, above all in virtual machines
-            "-XX:-UsePerfData",
-            "--enable-native-access=ALL-UNNAMED"); // otherwise Netty causes a warning
+            "-XX:-UsePerfData");
 
     /** Set by {@code scripts/run-tests}. On other machines, the option would cause a warning or an error. */
     private static final boolean HAS_LARGE_PAGES =

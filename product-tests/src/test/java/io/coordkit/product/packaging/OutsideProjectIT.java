@@ -121,7 +121,7 @@ class OutsideProjectIT {
     /** The tests of the starters use other versions of Spring Boot. */
     @Test
     @Timeout(value = 10, unit = TimeUnit.MINUTES)
-    void withTheStarter_andFiveProperties_sellsAPieceAndShowsIt() throws Exception {
+    void withTheStarter_andSixProperties_sellsAPieceAndShowsIt() throws Exception {
         assertThat(tree("starter"))
                 .as("the endpoint needs the console, but not its Jackson")
                 .contains("coord-console")

@@ -37,7 +37,11 @@ final class Launched implements AutoCloseable {
 
     static Launched start(Class<?> main, Path directory, String... arguments) {
         List<String> command = QuickJvm.command(
-                "-Duser.language=tr", "-Duser.country=TR", "-Duser.timezone=Asia/Karachi", main.getName());
+                "--enable-native-access=ALL-UNNAMED",
+                "-Duser.language=tr",
+                "-Duser.country=TR",
+                "-Duser.timezone=Asia/Karachi",
+                main.getName());
         command.addAll(List.of(arguments));
         try {
             Path out = Files.createTempFile(directory, main.getSimpleName(), ".out");
