@@ -8,4 +8,5 @@ COPY data data
 RUN chmod -R a+rX .
 USER nobody
 ENTRYPOINT ["java", "-XX:MaxRAMPercentage=50", "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1", \
-    "--enable-native-access=ALL-UNNAMED", "-cp", "classes:lib/*", "-Dcoordkit.samples.home=/coordkit"]
+    "--enable-native-access=ALL-UNNAMED", "--sun-misc-unsafe-memory-access=allow", \
+    "-cp", "classes:lib/*", "-Dcoordkit.samples.home=/coordkit"]

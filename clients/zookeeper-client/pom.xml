@@ -61,6 +61,12 @@
       <groupId>org.slf4j</groupId>
       <artifactId>slf4j-api</artifactId>
     </dependency>
+    <!-- ZooKeeper's client needs it for TLS, but does not bring it. -->
+    <dependency>
+      <groupId>io.netty</groupId>
+      <artifactId>netty-handler</artifactId>
+      <scope>runtime</scope>
+    </dependency>
     <!-- ZooKeeper's client asks it whether there is epoll before it uses TLS; without the native part the answer is no. -->
     <dependency>
       <groupId>io.netty</groupId>

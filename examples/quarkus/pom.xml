@@ -98,6 +98,7 @@
             <configuration>
               <systemProperties>
                 <quarkus.datasource.db-kind>h2</quarkus.datasource.db-kind>
+                <quarkus.datasource.db-version>${h2.version}</quarkus.datasource.db-version>
                 <quarkus.package.output-directory>h2</quarkus.package.output-directory>
               </systemProperties>
             </configuration>

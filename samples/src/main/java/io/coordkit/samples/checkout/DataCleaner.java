@@ -23,6 +23,7 @@ final class DataCleaner implements AutoCloseable {
                         "-Xmx32m",
                         "-XX:+UseSerialGC",
                         "--enable-native-access=ALL-UNNAMED",
+                        "--sun-misc-unsafe-memory-access=allow",
                         "-XX:TieredStopAtLevel=1",
                         DataCleaner.class.getName(),
                         data.path().toString()))

@@ -51,6 +51,7 @@ final class PausedHolder implements AutoCloseable {
                 "-Xmx64m",
                 "-XX:+UseSerialGC",
                 "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
                 "-XX:TieredStopAtLevel=1",
                 // A later run recognizes the process by this directory.
                 "-Dcoordkit.samples.data=" + data.path().resolve(NAME),

@@ -69,6 +69,7 @@ public final class ServiceProcess implements AutoCloseable {
         command.addAll(List.of(
                 "-XX:+UseSerialGC",
                 "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
                 // A later run recognizes the process by this directory.
                 "-Dcoordkit.samples.data=" + data.path().resolve(name),
                 main.getName()));

@@ -38,6 +38,7 @@ final class Launched implements AutoCloseable {
     static Launched start(Class<?> main, Path directory, String... arguments) {
         List<String> command = QuickJvm.command(
                 "--enable-native-access=ALL-UNNAMED",
+                "--sun-misc-unsafe-memory-access=allow",
                 "-Duser.language=tr",
                 "-Duser.country=TR",
                 "-Duser.timezone=Asia/Karachi",
