@@ -8,14 +8,12 @@ import io.coordkit.testkit.TestSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import java.util.zip.ZipEntry;
 import java.util.zip.ZipInputStream;
-import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -79,15 +77,7 @@ class SampleTest {
         }
     }
 
-    private String checkout(String transactions, Stream<String> orders, Path products)
-            throws IOException, SQLException {
-        if (transactions.equals("tcc")) {
-            for (String name : List.of("inventory-db", "order-db")) {
-                JdbcDataSource database = new JdbcDataSource();
-                database.setURL("jdbc:h2:file:" + directory.resolve("data").resolve(name));
-                SqlDump.addColumnsOfParticipants(database);
-            }
-        }
+    private String checkout(String transactions, Stream<String> orders, Path products) throws IOException {
         Path file = Files.write(
                 directory.resolve("orders.csv"),
                 Stream.concat(Stream.of("order_no,customer,sku,quantity"), orders)

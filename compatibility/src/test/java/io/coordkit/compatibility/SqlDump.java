@@ -110,7 +110,7 @@ final class SqlDump {
     }
 
     /** A start never alters a table of H2, and those of releases 1 to 3 lack columns. */
-    static void addColumnsOfParticipants(DataSource h2) throws SQLException {
+    private static void addColumnsOfParticipants(DataSource h2) throws SQLException {
         for (String number : List.of("001", "002")) {
             Database.execute(
                     h2,

@@ -5,10 +5,15 @@ import com.zaxxer.hikari.pool.HikariPool.PoolInitializationException;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
+import javax.sql.DataSource;
 import javax.sql.XADataSource;
 import org.h2.jdbcx.JdbcDataSource;
+import org.jdbi.v3.core.Jdbi;
+import org.jdbi.v3.core.JdbiException;
 
 /**
  * An embedded H2 database, which is created if it does not exist.
@@ -16,6 +21,8 @@ import org.h2.jdbcx.JdbcDataSource;
  * @param file the path without the suffix {@code .mv.db}
  */
 public record H2Database(Path file) implements Database {
+    private static final String SUFFIX = ".mv.db";
+    private static final String SCRIPTS = "classpath:/io/coordkit/txn/tcc/tables/h2/R__coordkit_txn_tcc_";
     private static final int ALREADY_OPEN = 90020;
     private static final int CACHED_STATEMENTS = 100;
     private static final int PAGE_BYTES = 4_096;
@@ -40,10 +47,46 @@ public record H2Database(Path file) implements Database {
         } catch (IOException e) {
             throw new StartupException("the directory of database " + file + " cannot be created: " + e, e);
         }
+        HikariDataSource pool = pool();
+        if (!lacksColumns(pool)) {
+            return pool;
+        }
+        pool.close();
+        addColumns();
+        return pool();
+    }
+
+    private HikariDataSource pool() {
         try {
             return new HikariDataSource(Database.pool(String.valueOf(file.getFileName()), url()));
         } catch (PoolInitializationException e) {
             throw refusal(e);
+        }
+    }
+
+    /** Whether the guard table is from one of the first three releases. */
+    private static boolean lacksColumns(DataSource database) {
+        List<String> columns = Jdbi.create(database)
+                .withHandle(sql -> sql.select(
+                                "SELECT column_name FROM information_schema.columns WHERE table_name = 'COORDKIT_TCC_GUARD'")
+                        .mapTo(String.class)
+                        .list());
+        return !columns.isEmpty() && !columns.contains("SENT_NAME");
+    }
+
+    /** Changes a copy of the file, because H2 can lose a table if it crashes while it adds a column. */
+    private void addColumns() {
+        Path original = Path.of(file + SUFFIX);
+        Path copy = Path.of(file + "-upgrade" + SUFFIX);
+        try {
+            Files.copy(original, copy, StandardCopyOption.REPLACE_EXISTING);
+            Jdbi.create("jdbc:h2:file:" + file + "-upgrade").useHandle(sql -> {
+                sql.execute("RUNSCRIPT FROM ?", SCRIPTS + "001.sql");
+                sql.execute("RUNSCRIPT FROM ?", SCRIPTS + "002.sql");
+            });
+            Files.move(copy, original, StandardCopyOption.ATOMIC_MOVE);
+        } catch (IOException | JdbiException e) {
+            throw new StartupException("database " + file + " cannot be upgraded, and is unchanged: " + e, e);
         }
     }
 
