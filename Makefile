@@ -1,16 +1,12 @@
 # Needs JDK 25 or later, git and a network. Everything else is downloaded.
 MVN := ./mvnw -B
 
-.PHONY: help demo compose-demo check lint test test-all test-extended test-platforms test-jitter compatibility maven conformance conformance-table soak faults coverage mutations bench coordctl format settings docs docs-test javadoc release
+.PHONY: help demo compose-demo check lint test test-all test-extended test-platforms test-jitter compatibility conformance conformance-table soak faults coverage mutations bench coordctl format settings docs docs-test javadoc release
 
 help: ## show all targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / { printf "%-19s%s\n", $$1, $$2 }' $(MAKEFILE_LIST)
 
-# If there is no Maven and the wrapper cannot download one, root on Debian gets the system's package.
-maven:
-	@$(MVN) --version >/dev/null || .ci/install mvn maven
-
-demo: maven ## run the order-checkout sample without external servers, and kill a service in the middle
+demo: ## run the order-checkout sample without external servers, and kill a service in the middle
 	samples/checkout --kill-inventory
 	samples/checkout --kill-inventory --tx=2pc
 
@@ -23,7 +19,7 @@ check: ## lint the changed modules, and run the quick tests that need no server;
 lint: ## check the format, warnings, null safety and versions; MODULE=lock-redis checks one module
 	scripts/build-for-tests --lint $(foreach name,$(MODULE),$(or $(wildcard $(name)),:$(name)))
 
-test: maven ## test every rule of the core on real servers, and run the other modules' quick tests; MODULE=lock-redis runs all tests of one module
+test: ## test every rule of the core on real servers, and run the other modules' quick tests; MODULE=lock-redis runs all tests of one module
 	@scripts/with-progress 'echo "installing the servers"' scripts/install-test-servers $(if $(MODULE),,--core)
 	scripts/run-tests $(if $(MODULE),$(MODULE) '-Dtest.groups=!compatibility')
 	$(if $(MODULE),,scripts/check-rules)
@@ -33,7 +29,7 @@ test-all: ## run make test, make test-extended and make test-platforms
 	$(MAKE) test-extended
 	$(MAKE) test-platforms
 
-test-extended: maven ## run the long tests, the extras on real servers, and the tests with a browser or a proxy
+test-extended: ## run the long tests, the extras on real servers, and the tests with a browser or a proxy
 	scripts/install-test-servers
 	scripts/run-tests -Pextended
 
@@ -51,7 +47,7 @@ test-platforms: ## repeat rules on further servers, clients and frameworks, and 
 	scripts/run-tests -Pplatforms
 	scripts/test-oldest-clients
 
-conformance: maven ## run all contracts on servers in containers, or on local ones without Docker; BACKEND=lock-etcd checks one backend, and BACKEND=facade runs the bank test; VERSIONS=oldest chooses the oldest servers; CONFORMANCE=--short leaves out repetitions
+conformance: ## run all contracts on servers in containers, or on local ones without Docker; BACKEND=lock-etcd checks one backend, and BACKEND=facade runs the bank test; VERSIONS=oldest chooses the oldest servers; CONFORMANCE=--short leaves out repetitions
 	scripts/conformance $(CONFORMANCE)
 
 conformance-table: ## write the table of coord-testkit/CONFORMANCE.md from the results of full runs with VERSIONS=newest and VERSIONS=oldest
