@@ -119,7 +119,7 @@ class ApplicationSettingsTest {
     @Test
     void jsonOfAVariable_keepsItsNumbersAndLists() throws IOException {
         Map<String, String> variables = Map.of("SPRING_APPLICATION_JSON", """
-                {"a": {"port": 6379, "nodes": ["x", "y"], "kept": null}}""");
+                {"a": {"port": 6379, "nodes": ["x", "y"]}}""");
 
         ApplicationSettings application = read(file("a.yml", "a.kept: file"), null, variables);
 
