@@ -84,7 +84,7 @@ mutations: ## plant mistakes in the core classes with PIT, and count those that 
 bench: ## run the benchmarks; BENCH=regex selects some
 	scripts/released-jars || echo "Only ReleaseTable needs these jars"
 	scripts/install-test-servers
-	$(MVN) -q -Dmaven.test.skip=true -Ptests -pl benchmarks -am compile org.codehaus.mojo:exec-maven-plugin:3.8.1:exec -Dbench='$(or $(BENCH),.*)'
+	$(MVN) -q -Dmaven.test.skip=true -Ptests -pl 'benchmarks,!coord-bom' -am compile org.codehaus.mojo:exec-maven-plugin:3.8.1:exec -Dbench='$(or $(BENCH),.*)'
 
 coordctl: ## build tools/coordctl/target/coordctl.zip, the command for operators; see docs/production/coordctl.md
 	$(MVN) -q -Dmaven.test.skip=true -pl tools/coordctl -am package
