@@ -4,6 +4,7 @@ import io.coordkit.internal.logging.LogText;
 import io.coordkit.lock.internal.engine.CombinedWait;
 import io.coordkit.lock.internal.engine.HoldMarks;
 import io.coordkit.lock.internal.engine.LockArguments;
+import io.coordkit.lock.internal.engine.LocksInUse;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -69,6 +70,10 @@ public final class CountingSemaphore {
      * @throws InterruptedException if interrupted; no permit is held then
      */
     public Optional<Permit> tryAcquire() throws InterruptedException {
+        return LocksInUse.together(this::firstFree, permit -> permit.ifPresent(Permit::close));
+    }
+
+    private Optional<Permit> firstFree() throws InterruptedException {
         int first = ThreadLocalRandom.current().nextInt(slots.size());
         for (int i = 0; i < slots.size(); i++) {
             Optional<Hold> slot = slots.get((first + i) % slots.size()).tryAcquire();
@@ -89,6 +94,10 @@ public final class CountingSemaphore {
      */
     public Optional<Permit> tryAcquire(Duration wait) throws InterruptedException {
         LockArguments.checkWait(wait);
+        return LocksInUse.together(() -> await(wait), permit -> permit.ifPresent(Permit::close));
+    }
+
+    private Optional<Permit> await(Duration wait) throws InterruptedException {
         CombinedWait current = new CombinedWait(wait);
         Optional<Permit> free = freeNow(current);
         if (free.isPresent()) {
@@ -146,6 +155,9 @@ public final class CountingSemaphore {
     }
 
     private Permit permit(Hold slot) {
+        if (slots.size() > 1) {
+            HoldMarks.guardsNoData(slot);
+        }
         HoldMarks.receivedByThisThread(slot);
         return new Permit(name, slot);
     }

@@ -5,6 +5,7 @@ import io.coordkit.lock.internal.engine.JdkMultiLock;
 import io.coordkit.lock.internal.engine.LeaseRestart;
 import io.coordkit.lock.internal.engine.LockArguments;
 import io.coordkit.lock.internal.engine.LockFutures;
+import io.coordkit.lock.internal.engine.LocksInUse;
 import io.coordkit.lock.internal.engine.MultiRequest;
 import io.coordkit.lock.internal.engine.ReentryAdvice;
 import java.time.Duration;
@@ -137,8 +138,8 @@ public final class MultiLock {
 
     private Optional<MultiHold> acquireAll(Duration wait) throws InterruptedException {
         try {
-            return Optional.of(LockFutures.await(
-                    new MultiRequest<>(names(), Map.of(), wait, new BlockingSteps(), this::combine).send()));
+            var request = new MultiRequest<>(names(), Map.of(), wait, new BlockingSteps(), this::combine);
+            return Optional.of(LocksInUse.together(() -> LockFutures.await(request.send()), MultiHold::close));
         } catch (LockTimeoutException | LockLostException notAllInTime) {
             return Optional.empty();
         }

@@ -133,6 +133,14 @@ public interface ApplicationFramework {
      */
     default void requireNotEnded(DataSource source, Connection connection) {}
 
+    /**
+     * Reports that this thread begins to work under a new lock, so its sessions must forget what they have read before.
+     * Called once for all locks of a multi-lock. If this throws, the caller does not get the lock.
+     *
+     * @param grantedAt in {@link System#nanoTime}
+     */
+    default void afterLock(String lock, long grantedAt) {}
+
     /** Prevents the commit of this thread's transaction on the data source, if the connection belongs to it. */
     default void markRollbackOnly(DataSource source, Connection connection) {}
 

@@ -84,6 +84,10 @@ final class ClientMutex implements Mutex, AsyncAttempt {
     }
 
     private Optional<Hold> await(Waiter waiter, TimeLimit limit) throws InterruptedException {
+        return LocksInUse.together(() -> request(waiter, limit), hold -> hold.ifPresent(Hold::close));
+    }
+
+    private Optional<Hold> request(Waiter waiter, TimeLimit limit) throws InterruptedException {
         LockEntry lock = client.enqueue(id, waiter);
         try {
             limit.enforce(lock);

@@ -18,7 +18,12 @@ public final class HoldMarks {
 
     /** Notes that the current thread runs the caller's code under this hold; see {@link LockHold#isIdle}. */
     public static void usedByThisThread(Hold hold) {
-        partsOf(hold).forEach(LockHold::usedByThisThread);
+        var _ = LocksInUse.together(
+                () -> {
+                    partsOf(hold).forEach(LockHold::usedByThisThread);
+                    return hold;
+                },
+                _ -> {});
     }
 
     /** Returns whether the thread to which this hold belongs has begun to close the client. */
@@ -35,6 +40,13 @@ public final class HoldMarks {
     public static void receivedByThisThread(Hold hold) {
         if (hold instanceof LockHold own) {
             own.receivedByThisThread();
+        }
+    }
+
+    /** Notes that this lock does not exclude other writers, as one of several permits. So it ignores transactions. */
+    public static void guardsNoData(Hold hold) {
+        if (hold instanceof LockHold own) {
+            own.guardsNoData();
         }
     }
 

@@ -119,7 +119,7 @@ public final class JdkMultiLock implements ReentrantMultiLock {
         CombinedWait wait = new CombinedWait(time);
         boolean entered;
         do {
-            entered = enterAll(wait, awaiting, entry);
+            entered = LocksInUse.<Boolean, E>together(() -> enterAll(wait, awaiting, entry), _ -> unlock());
         } while (!entered && !wait.isOver());
         return entered;
     }

@@ -32,6 +32,7 @@ final class LockHold implements Hold, AwaitedRelease {
     private volatile @Nullable Thread thread;
 
     private volatile boolean boundToThread;
+    private volatile @Nullable LocksInUse users;
 
     LockHold(LockDriver lock, LockOwnership ownership) {
         this.lock = lock;
@@ -136,6 +137,26 @@ final class LockHold implements Hold, AwaitedRelease {
     void usedByThisThread() {
         thread = Thread.currentThread();
         ownership.belongsToAThread(this);
+        LocksInUse mine = LocksInUse.ofThisThread();
+        users = mine;
+        mine.add(this);
+    }
+
+    /** Returns whether code may rely on this hold to protect data. */
+    boolean isInUse() {
+        return ownership.guardsData() && isHeld();
+    }
+
+    long grantedAt() {
+        return ownership.grantedAt();
+    }
+
+    boolean isNewToThisThread() {
+        return ownership.isNewToThisThread();
+    }
+
+    void guardsNoData() {
+        ownership.guardsNoData();
     }
 
     boolean itsThreadClosesTheClient() {
@@ -207,6 +228,10 @@ final class LockHold implements Hold, AwaitedRelease {
     boolean closeAtOnce() {
         boolean first = closed.compareAndSet(false, true);
         if (first) {
+            LocksInUse known = users;
+            if (known != null) {
+                known.remove(this);
+            }
             lock.update(state -> state.close(ownership, this));
         }
         return first;

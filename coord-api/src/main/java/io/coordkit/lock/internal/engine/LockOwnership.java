@@ -16,6 +16,7 @@ final class LockOwnership {
     private final LockRequest request;
     private final long token;
     private final long since;
+    private final long grantedAt = System.nanoTime();
     private final List<Listener> onLost = new ArrayList<>(0);
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     /** The open holds that belong to a thread. */
@@ -25,6 +26,8 @@ final class LockOwnership {
     private boolean handedOver;
     private volatile @Nullable String lossReason;
     private volatile boolean guardsWork = true;
+    private volatile boolean guardsNoData;
+    private volatile @Nullable Thread lastUser;
 
     private record Listener(LockHold hold, Runnable action) {}
 
@@ -47,6 +50,11 @@ final class LockOwnership {
         return since;
     }
 
+    /** See {@link LocksInUse#grantedAfter}. Unlike {@link #since}, this is never the time of a test's clock. */
+    long grantedAt() {
+        return grantedAt;
+    }
+
     /** Returns why the lock was lost, or null if it was not lost. */
     @Nullable
     String lossReason() {
@@ -60,6 +68,23 @@ final class LockOwnership {
 
     void guardsWork(boolean guards) {
         guardsWork = guards;
+    }
+
+    /** See {@link HoldMarks#guardsNoData}. */
+    void guardsNoData() {
+        guardsNoData = true;
+    }
+
+    /** Returns whether the holder may read and write data that only this lock protects. */
+    boolean guardsData() {
+        return guardsWork && !guardsNoData;
+    }
+
+    /** Returns false if the current thread was also the last one to ask. */
+    boolean isNewToThisThread() {
+        Thread before = lastUser;
+        lastUser = Thread.currentThread();
+        return !Thread.currentThread().equals(before);
     }
 
     /** After a loss, completes when the holder certainly does not work any more. */

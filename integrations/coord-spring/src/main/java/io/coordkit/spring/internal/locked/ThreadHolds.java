@@ -59,8 +59,14 @@ final class ThreadHolds {
             throw e;
         }
         // Work that outlasts the method has a further hold, which belongs to no thread; see AsyncHold.
-        HoldMarks.usedByThisThread(given);
-        HoldMarks.usedByThisThread(run.hold);
+        try {
+            HoldMarks.usedByThisThread(given);
+            HoldMarks.usedByThisThread(run.hold);
+        } catch (RuntimeException | Error e) { // the thread's entities could not be reloaded
+            run.hold.close();
+            afterwards.run();
+            throw e;
+        }
         Map<LockKey, Hold> own = call.byKey(run.hold);
         own.forEach(holds::putIfAbsent);
         runs.add(run);
