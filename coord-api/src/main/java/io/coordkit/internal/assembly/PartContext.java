@@ -142,13 +142,6 @@ public final class PartContext {
         return Objects.requireNonNullElseGet(service().framework, ApplicationFramework::onClassPath);
     }
 
-    /** The framework that the application's database brings, such as JTA. */
-    public Optional<ApplicationFramework> frameworkOfDatabase() {
-        return service().database instanceof ApplicationFramework.Source given
-                ? Optional.of(given.framework())
-                : Optional.empty();
-    }
-
     /** Gives a component without a name this one. */
     public PartContext orNamed(String name) {
         return part.isEmpty() ? new PartContext(whole, name) : this;

@@ -103,26 +103,19 @@ public interface ApplicationFramework {
         transaction.onLentConnection(lent -> transaction.runAndCommit());
     }
 
-    /**
-     * Returns the connection of this thread's transaction on the data source. The caller does not close it. Empty if
-     * there is no such transaction, or if it has already ended.
-     */
-    default Optional<Connection> connection(DataSource source) {
+    /** Returns this thread's innermost transaction. Empty if there is none, or if it has already ended. */
+    default Optional<ThreadTransaction> transaction() {
         return Optional.empty();
     }
 
-    /**
-     * Runs the action after this thread's transaction has committed. Does nothing if there is no transaction. The action
-     * only saves time, so it may be lost, or run after the commit of another transaction. It does not block or throw.
-     */
-    default void afterCommit(Runnable action) {}
+    /** As {@link #transaction}, for the one that has a connection of this data source. */
+    default Optional<ThreadTransaction> transactionOn(DataSource source) {
+        return Optional.empty();
+    }
 
-    /**
-     * Runs a wait after this thread's writing transaction has ended, and before the locks of that transaction are
-     * released. Without such a transaction, runs it at once. The wait does not throw.
-     */
-    default void afterEnd(Runnable wait) {
-        wait.run();
+    /** Whether this thread runs the listeners of its ended transaction on the data source. */
+    default boolean hasEnded(DataSource source) {
+        return false;
     }
 
     /**
@@ -140,17 +133,6 @@ public interface ApplicationFramework {
      * @param grantedAt in {@link System#nanoTime}
      */
     default void afterLock(String lock, long grantedAt) {}
-
-    /** Prevents the commit of this thread's transaction on the data source, if the connection belongs to it. */
-    default void markRollbackOnly(DataSource source, Connection connection) {}
-
-    /**
-     * Returns this thread's open transaction, if a TCC coordinator must roll it back after an abort. Spring returns
-     * none, because its starter wraps the coordinator.
-     */
-    default Optional<Caller> caller() {
-        return Optional.empty();
-    }
 
     /**
      * Unbinds the handles of each {@link JoiningSource} from this thread, at the end of a two-phase body.
@@ -283,14 +265,6 @@ public interface ApplicationFramework {
         /** Resumes the transactions and sessions, and refreshes their outdated entities. */
         @Override
         void close();
-    }
-
-    /** A transaction of the application. Two objects for one transaction are equal. */
-    interface Caller {
-        boolean isRollbackOnly();
-
-        /** Does nothing if the transaction has ended. */
-        void setRollbackOnly();
     }
 
     /** A data source, or the steps of a participant, that bring their framework with a chosen transaction manager. */

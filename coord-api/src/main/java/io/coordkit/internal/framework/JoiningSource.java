@@ -7,7 +7,7 @@ import java.sql.Wrapper;
 import java.util.Optional;
 import javax.sql.DataSource;
 
-/** A wrapper of the application's pool whose connections join the transaction of a {@link JoinScope}. Thread-safe. */
+/** A wrapper of the application's pool whose connections join the transaction of a {@link TransactionScope}. Thread-safe. */
 public interface JoiningSource extends DataSource {
     /** The name under which the database is declared for two-phase commit. */
     String database();
@@ -17,9 +17,6 @@ public interface JoiningSource extends DataSource {
 
     /** The framework that may bind this source's connections to threads. */
     ApplicationFramework framework();
-
-    /** Returns a handle with auto-commit off, if this source now joins a two-phase body. It need not be closed. */
-    Optional<Connection> connectionOfBody();
 
     /** Returns a wrapper that rejects writes in any two-phase body that begins later. */
     Connection guarded(Connection connection);

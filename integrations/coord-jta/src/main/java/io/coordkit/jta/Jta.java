@@ -1,5 +1,6 @@
 package io.coordkit.jta;
 
+import io.coordkit.internal.framework.Frameworks;
 import io.coordkit.jdbc.internal.pool.EnlistingPool;
 import io.coordkit.jdbc.internal.pool.FrameworkDataSource;
 import jakarta.transaction.TransactionManager;
@@ -52,6 +53,8 @@ public final class Jta {
     public static DataSource dataSource(DataSource pool, TransactionManager manager) {
         Objects.requireNonNull(pool, "pool");
         Objects.requireNonNull(manager, "manager");
-        return new FrameworkDataSource(pool, new JtaFramework(manager, new EnlistingPool(pool)));
+        JtaFramework framework = new JtaFramework(manager, new EnlistingPool(pool));
+        Frameworks.add(framework);
+        return new FrameworkDataSource(pool, framework);
     }
 }

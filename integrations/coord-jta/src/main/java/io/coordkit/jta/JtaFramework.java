@@ -2,12 +2,12 @@ package io.coordkit.jta;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.framework.ThreadTransaction;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.pool.EnlistingPool;
 import io.coordkit.txn.TxnException;
 import jakarta.transaction.InvalidTransactionException;
 import jakarta.transaction.NotSupportedException;
-import jakarta.transaction.RollbackException;
 import jakarta.transaction.Status;
 import jakarta.transaction.SystemException;
 import jakarta.transaction.TransactionManager;
@@ -94,71 +94,55 @@ final class JtaFramework implements ApplicationFramework {
     }
 
     @Override
-    public Optional<Connection> connection(DataSource source) {
+    public Optional<ThreadTransaction> transaction() {
         try {
             int status = manager.getStatus();
-            if (status == Status.STATUS_NO_TRANSACTION || status == Status.STATUS_COMMITTED) {
-                return Optional.empty();
-            }
-            if (status != Status.STATUS_ACTIVE) { // after a timeout, the caller still relies on its transaction
-                throw new IllegalStateException(
-                        "A message, a saga, a signal, a cancellation or the id of an inbox cannot be stored, because the"
-                                + " JTA transaction is rollback-only or has ended. Look for a caught exception, or for the"
-                                + " timeout of the transaction");
-            }
-            Connection connection = lent.get(manager.getTransaction());
-            if (connection == null) {
-                connection = pool.borrow();
-                register(JtaListener.closing(connection));
-            }
-            return Optional.of(connection);
-        } catch (SQLException e) {
-            markRollbackOnly();
-            throw new BackendUnreachableException(
-                    "The JTA transaction got no connection of Coordkit's data source: " + SqlFailureKind.reason(e), e);
+            return status == Status.STATUS_NO_TRANSACTION || status == Status.STATUS_COMMITTED
+                    ? Optional.empty()
+                    : Optional.of(new JtaTransaction(manager.getTransaction()));
         } catch (SystemException e) {
             throw failed(e);
         }
     }
 
     @Override
-    public void afterCommit(Runnable action) {
-        register(JtaListener.afterCommit(action));
+    public Optional<ThreadTransaction> transactionOn(DataSource source) {
+        return transaction();
     }
 
     @Override
-    public void afterEnd(Runnable wait) {
-        if (caller().isPresent()) {
-            register(new JtaListener(() -> {}, () -> {}, wait));
-        } else {
-            wait.run();
-        }
-    }
-
-    /** During Hibernate's last flush, it is too late. The pool then closes the connection, and a scan finds the row. */
-    private void register(JtaListener listener) {
+    public boolean hasEnded(DataSource source) {
         try {
-            if (manager.getStatus() == Status.STATUS_ACTIVE) {
-                manager.getTransaction().registerSynchronization(listener);
-            }
-        } catch (RollbackException | SystemException | IllegalStateException e) {
-            log.debug("The JTA transaction takes no further listener", e);
+            return manager.getStatus() == Status.STATUS_COMMITTED;
+        } catch (SystemException e) {
+            throw failed(e);
         }
     }
 
-    /** JTA does not tell which connections belong to a transaction, so each one counts. */
-    @Override
-    public void markRollbackOnly(DataSource source, Connection connection) {
-        markRollbackOnly();
-    }
-
-    private void markRollbackOnly() {
-        caller().ifPresent(Caller::setRollbackOnly);
-    }
-
-    @Override
-    public Optional<Caller> caller() {
-        return JtaCaller.of(manager);
+    /** Returns the pool's connection in this thread's transaction. Empty if that belongs to another manager. */
+    Optional<Connection> connection(JtaTransaction transaction) {
+        if (transaction().filter(transaction::equals).isEmpty()) {
+            return Optional.empty();
+        }
+        if (!transaction.isActive()) { // after a timeout, the caller still relies on its transaction
+            throw new IllegalStateException(
+                    "A message, a saga, a signal, a cancellation or the id of an inbox cannot be stored, because the"
+                            + " JTA transaction is rollback-only or has ended. Look for a caught exception, or for the"
+                            + " timeout of the transaction");
+        }
+        Connection connection = lent.get(transaction.transaction());
+        if (connection == null) {
+            try {
+                connection = pool.borrow();
+            } catch (SQLException e) {
+                transaction.fail(e);
+                throw new BackendUnreachableException(
+                        "The JTA transaction got no connection of Coordkit's data source: " + SqlFailureKind.reason(e),
+                        e);
+            }
+            var _ = transaction.register(JtaListener.closing(connection)); // otherwise the pool closes it
+        }
+        return Optional.of(connection);
     }
 
     static TxnException failed(Exception failure) {

@@ -20,6 +20,10 @@ record JtaListener(Runnable beforeCommit, Runnable afterCommit, Runnable afterEn
         return new JtaListener(() -> {}, action, () -> {});
     }
 
+    static JtaListener afterEnd(Runnable action) {
+        return new JtaListener(() -> {}, () -> {}, action);
+    }
+
     /** Agroal warns about a connection that is still open at the commit. */
     static JtaListener closing(Connection connection) {
         Runnable close = () -> EnlistingPool.close(connection);

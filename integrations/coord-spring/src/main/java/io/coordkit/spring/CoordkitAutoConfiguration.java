@@ -39,7 +39,6 @@ import org.springframework.context.annotation.Lazy;
 import org.springframework.context.annotation.Role;
 import org.springframework.core.env.ConfigurableEnvironment;
 import org.springframework.core.env.Environment;
-import org.springframework.util.ClassUtils;
 
 /**
  * The Spring Boot auto-configuration that creates Coordkit's beans from the application's properties. Each of these
@@ -94,11 +93,7 @@ public class CoordkitAutoConfiguration {
     Tcc tcc(CoordkitParts parts, ObjectProvider<ServedParticipants> own) {
         Map<String, BranchEndpoint> local = endpoints(own);
         Tcc tcc = parts.coordinator(PartKey.TCC, BeanNames.TCC, local);
-        return ClassUtils.isPresent(
-                        "org.springframework.transaction.interceptor.TransactionAspectSupport",
-                        CoordkitAutoConfiguration.class.getClassLoader())
-                ? new TransactionalTcc(tcc, OpenInView.of(!local.isEmpty()))
-                : tcc;
+        return !local.isEmpty() && OpenInView.isPossible() ? new TccInView(tcc) : tcc;
     }
 
     @Bean(name = BeanNames.TWO_PHASE, destroyMethod = "")

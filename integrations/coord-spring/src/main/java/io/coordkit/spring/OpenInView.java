@@ -8,38 +8,30 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 import org.springframework.util.ClassUtils;
 
 /**
- * What becomes of a request's idle connection while the request waits for a transaction. Immutable.
+ * Returns a request's idle connection while the request waits for a transaction. Its entities stay attached. Stateless.
  *
  * <p>With open-in-view, Hibernate keeps a connection from the first query to the end of the request. The application's
  * own participants need connections of the same pool. So ten waiting requests would block all their tries.
  */
-enum OpenInView {
-    KEEP_CONNECTION,
-    /** The entities stay attached, and Hibernate borrows another connection when it needs one. */
-    RETURN_CONNECTION;
+final class OpenInView {
+    private OpenInView() {}
 
-    static OpenInView of(boolean hasParticipants) {
+    /** The other methods may only be called after true. */
+    static boolean isPossible() {
         ClassLoader loader = OpenInView.class.getClassLoader();
-        return hasParticipants
-                        && ClassUtils.isPresent("org.hibernate.Session", loader)
-                        && ClassUtils.isPresent("org.springframework.orm.jpa.EntityManagerHolder", loader)
-                ? RETURN_CONNECTION
-                : KEEP_CONNECTION;
+        return ClassUtils.isPresent("org.hibernate.Session", loader)
+                && ClassUtils.isPresent("org.springframework.orm.jpa.EntityManagerHolder", loader);
     }
 
     /** Must be called before the current thread waits for a transaction. */
-    void beforeWait() {
-        if (this == RETURN_CONNECTION) {
-            Sessions.returnIdleConnections();
-        }
+    static void beforeWait() {
+        Sessions.returnIdleConnections();
     }
 
     /** Returns a body that calls {@link #beforeWait} before each wait for a try. The body itself may run queries. */
-    <T> TccBody<T> around(TccBody<T> body) {
-        if (this == KEEP_CONNECTION) {
-            return body;
-        }
+    static <T> TccBody<T> around(TccBody<T> body) {
         return tx -> {
+            beforeWait();
             try {
                 return body.run(new Returning(tx));
             } finally {

@@ -11,7 +11,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.transaction.support.TransactionTemplate;
 
-/** {@code TransactionBoundary} tells these cases apart by Spring's call stack. Run this test with each Spring version. */
+/** {@code TransactionBoundary} tells these cases apart by what Spring unbinds. Run this test with each Spring version. */
 @CoordkitServers
 @Tag("extended")
 class SuspensionTest {

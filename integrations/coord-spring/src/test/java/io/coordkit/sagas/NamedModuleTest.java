@@ -24,7 +24,8 @@ class NamedModuleTest {
     void springsTransactionsAreStillFound(@TempDir Path folder) throws Exception {
         ClassLoader parent = getClass().getClassLoader();
         try (ZipOutputStream jar = new ZipOutputStream(Files.newOutputStream(folder.resolve("named.jar")))) {
-            for (String type : List.of("SpringFramework", "OpenTransaction", "OpenTransaction$AfterCommit")) {
+            for (String type :
+                    List.of("SpringFramework", "SpringTransaction", "SpringTransaction$First", "TransactionMark")) {
                 String file = "io/coordkit/spring/internal/transaction/" + type + ".class";
                 jar.putNextEntry(new ZipEntry(file));
                 try (InputStream bytes = Objects.requireNonNull(parent.getResourceAsStream(file))) {
@@ -43,11 +44,12 @@ class NamedModuleTest {
                 .newInstance();
 
         TransactionSynchronizationManager.initSynchronization();
+        TransactionSynchronizationManager.setActualTransactionActive(true);
         try {
-            spring.afterCommit(() -> {});
+            spring.transaction().orElseThrow().afterCommit(() -> {});
             assertThat(TransactionSynchronizationManager.getSynchronizations()).hasSize(1);
         } finally {
-            TransactionSynchronizationManager.clearSynchronization();
+            TransactionSynchronizationManager.clear();
         }
     }
 }

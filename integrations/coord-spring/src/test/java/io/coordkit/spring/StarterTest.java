@@ -13,7 +13,6 @@ import io.coordkit.spring.internal.StoreHealth;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.Outcome;
-import io.coordkit.txn.OutcomeUnknownException;
 import io.coordkit.txn.ReusedGidException;
 import io.coordkit.txn.Tcc;
 import io.coordkit.txn.TxnService;
@@ -221,7 +220,7 @@ class StarterTest {
 
     @Test
     void abortedTransaction_rollsBackATransactionThatWasBegunInCode() {
-        assertRolledBack(-7, new Outcome.Aborted<>("order-7", "sold out"));
+        assertRolledBack(-7, "order-7");
     }
 
     @Test
@@ -283,11 +282,6 @@ class StarterTest {
     }
 
     @Test
-    void unknownOutcome_rollsBackTheTransactionAroundIt() {
-        assertRolledBack(-8, new Outcome.Unknown<>("order-8", new IllegalStateException("no answer")));
-    }
-
-    @Test
     void reusedGid_rollsBackTheTransactionAroundIt_evenIfTheCallerCatchesIt() throws Exception {
         Tcc tcc = application.getBean(Tcc.class);
         tcc.begin("reused").timeout(MAX_WAIT).run(tx -> tx.enlist(raw("stock"), new byte[1]));
@@ -310,25 +304,6 @@ class StarterTest {
         assertThat(orders(-20)).isZero();
     }
 
-    @Test
-    void runOnce_rollsBackAfterAnUnknownOutcome_unlessItFindsTheCommit() {
-        Tcc tcc = application.getBean(Tcc.class);
-        sales().inTransaction(() -> once(-21, "once-found", MAX_WAIT, () -> {
-            tcc.begin("once-found").timeout(MAX_WAIT).run(tx -> tx.enlist(raw("stock"), new byte[1]));
-            return unknown("once-found");
-        }));
-        assertThat(orders(-21)).isEqualTo(1);
-
-        sales().inTransaction(() -> assertThatThrownBy(
-                        () -> once(-22, "once-lost", Duration.ZERO, () -> unknown("once-lost")))
-                .isInstanceOf(OutcomeUnknownException.class));
-        assertThat(orders(-22)).isZero();
-    }
-
-    private static Outcome<String> unknown(String gid) {
-        return TransactionalTcc.passOn(new Outcome.Unknown<>(gid, new IllegalStateException("no answer")));
-    }
-
     private static void once(long id, String gid, Duration wait, TxnService.Run work) {
         insert(id);
         try {
@@ -338,13 +313,13 @@ class StarterTest {
         }
     }
 
-    private static void assertRolledBack(long id, Outcome<String> outcome) {
+    private static void assertRolledBack(long id, String gid) {
         Throwable failure = catchThrowable(() -> transaction().executeWithoutResult(status -> {
             insert(id);
-            TransactionalTcc.passOn(outcome);
+            refused(gid);
         }));
         assertThat(orders(id)).as("rows after %s", failure).isZero();
-        assertThat(failure).isInstanceOf(IllegalStateException.class).hasMessageContaining(outcome.gid());
+        assertThat(failure).isInstanceOf(IllegalStateException.class).hasMessageContaining(gid);
     }
 
     @Test

@@ -73,12 +73,6 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
     private final Map<String, OpenDatabase> databases;
     private final SystemScheduler scheduler;
     private final BackgroundLoop purges;
-    /**
-     * The transaction whose body runs on the current thread. Not static, because a transaction that begins inside this
-     * body joins it only if both have the same coordinator.
-     */
-    @SuppressWarnings("ThreadLocalUsage")
-    private final ThreadLocal<XaTransaction> current = new ThreadLocal<>();
 
     private final AtomicInteger serial = new AtomicInteger();
     private final @Nullable OnePhaseCommit onePhase;
@@ -118,12 +112,12 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
 
     @Override
     public TwoPhaseCall begin(String gid) {
-        return new TwoPhaseRun(gid, planner, databases, earlierRuns, scheduler, current, serial);
+        return new TwoPhaseRun(gid, planner, databases, earlierRuns, scheduler, serial);
     }
 
     @Override
     public Outcome<Void> runOnce(String gid, Duration wait, Run work) throws InterruptedException {
-        XaTransaction outer = current.get();
+        XaTransaction outer = JoinedBody.running(engine()).orElse(null);
         if (outer != null) {
             throw SingleRuns.insideBody(gid, outer.gid());
         }

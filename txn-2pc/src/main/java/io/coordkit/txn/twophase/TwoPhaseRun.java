@@ -42,12 +42,12 @@ final class TwoPhaseRun implements TwoPhaseCall {
     private final CommitPlanner planner;
     private final EarlierRuns earlierRuns;
     private final Scheduler scheduler;
-    private final ThreadLocal<XaTransaction> current;
+
     private final AtomicInteger serial;
     private TxnTerms terms;
 
     /**
-     * @param current the transaction whose body runs on this thread
+     *
      * @param serial counts the branches of the coordinator
      */
     TwoPhaseRun(
@@ -56,7 +56,6 @@ final class TwoPhaseRun implements TwoPhaseCall {
             Map<String, OpenDatabase> databases,
             EarlierRuns earlierRuns,
             Scheduler scheduler,
-            ThreadLocal<XaTransaction> current,
             AtomicInteger serial) {
         this.gid = TxnNames.gid(gid);
         this.coordinator = planner.coordinator();
@@ -64,7 +63,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
         this.planner = planner;
         this.earlierRuns = earlierRuns;
         this.scheduler = scheduler;
-        this.current = current;
+
         this.serial = serial;
         this.terms = coordinator.configured(TxnTerms.DEFAULTS.withOrder(new PrepareOrder(this::isEnlisted, false)));
     }
@@ -120,7 +119,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
 
     private <T> Outcome<T> joinOrBegin(TwoPhaseBody<T> body, @Nullable LocalWork<T> work, @Nullable Callable<T> stored)
             throws InterruptedException {
-        XaTransaction outer = current.get();
+        XaTransaction outer = JoinedBody.running(coordinator).orElse(null);
         if (outer == null) {
             return begin(body, work == null ? null : coordinator.writerWith(work), stored);
         }
@@ -145,11 +144,12 @@ final class TwoPhaseRun implements TwoPhaseCall {
         long deadline = scheduler.nanoTime() + terms.timeout().toNanos();
         Supplier<Duration> timeLeft = () -> Duration.ofNanos(Math.max(0, deadline - scheduler.nanoTime()));
         XaTransaction tx = new XaTransaction(gid, coordinator, databases, start, timeLeft, serial);
+        JoinedBody joined = JoinedBody.of(tx);
         Scheduled end = scheduler.schedule(terms.timeout(), tx::expire);
         try {
             T value;
             try {
-                value = inside(body, tx);
+                value = inside(body, tx, joined);
             } catch (RuntimeException failure) {
                 end.cancel();
                 return earlierOutcome(tx, failure, stored);
@@ -160,6 +160,7 @@ final class TwoPhaseRun implements TwoPhaseCall {
             if (!tx.awaitsXaEnd()) {
                 end.cancel();
             }
+            joined.runEnded();
         }
     }
 
@@ -198,9 +199,9 @@ final class TwoPhaseRun implements TwoPhaseCall {
     }
 
     /** Runs the body. If it fails, rolls the branches back. */
-    private <T> T inside(TwoPhaseBody<T> body, XaTransaction tx) {
+    private <T> T inside(TwoPhaseBody<T> body, XaTransaction tx, JoinedBody joined) {
         try {
-            return asCurrent(body, tx);
+            return asCurrent(body, tx, joined);
         } catch (Throwable e) {
             if (tx.isOverdue()) {
                 earlierRuns.timedOut(gid);
@@ -210,14 +211,13 @@ final class TwoPhaseRun implements TwoPhaseCall {
         }
     }
 
-    private <T> T asCurrent(TwoPhaseBody<T> body, XaTransaction tx) {
-        current.set(tx);
+    private <T> T asCurrent(TwoPhaseBody<T> body, XaTransaction tx, JoinedBody joined) {
         try {
-            T value = JoinedBody.call(body, tx);
+            T value = joined.call(body, tx);
             tx.requireNoJoinedFailure();
             return value;
         } finally {
-            current.remove();
+
             tx.close();
         }
     }

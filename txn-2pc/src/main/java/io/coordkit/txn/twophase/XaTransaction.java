@@ -134,6 +134,10 @@ final class XaTransaction implements TwoPhaseTransaction {
         return database.jdbi(this);
     }
 
+    boolean belongsTo(CoordinatorEngine engine) {
+        return coordinator.equals(engine);
+    }
+
     boolean hasDatabase(String resource) {
         return databases.containsKey(resource);
     }

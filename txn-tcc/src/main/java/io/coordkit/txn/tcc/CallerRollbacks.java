@@ -1,79 +1,124 @@
 package io.coordkit.txn.tcc;
 
-import io.coordkit.internal.framework.ApplicationFramework;
-import io.coordkit.internal.framework.ApplicationFramework.Caller;
+import io.coordkit.internal.framework.Frameworks;
+import io.coordkit.internal.framework.ThreadTransaction;
+import io.coordkit.txn.LogUnavailableException;
 import io.coordkit.txn.Outcome;
+import io.coordkit.txn.OutcomeUnknownException;
+import io.coordkit.txn.ReusedGidException;
+import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
+import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
- * Rolls back the JTA transaction around a TCC transaction that is not known to have committed. So the caller's writes
+ * Rolls back the transaction around a TCC transaction that is aborted, or whose outcome is unknown. So the caller's writes
  * do not stay if a participant has refused. Thread-safe.
  */
 final class CallerRollbacks {
-    private static final Logger log = LoggerFactory.getLogger(TccCoordinator.class);
+    private final CoordinatorEngine coordinator;
 
-    private final ApplicationFramework framework;
-    /** An unknown outcome of these runs decides nothing yet, because {@code runOnce} may still find the commit. */
-    private final Set<Awaited> awaited = ConcurrentHashMap.newKeySet();
+    /**
+     * An unknown outcome of these runs decides nothing yet, because {@code runOnce} may still find the commit. The value
+     * says whether there was one.
+     */
+    private final Map<Awaited, Boolean> awaited = new ConcurrentHashMap<>();
 
-    private record Awaited(Caller caller, String gid) {}
+    private record Awaited(Thread thread, ThreadTransaction caller, String gid) {
+        Awaited(ThreadTransaction caller, String gid) {
+            this(Thread.currentThread(), caller, gid);
+        }
+    }
 
     interface Call<T> {
         Outcome<T> run() throws InterruptedException;
     }
 
-    CallerRollbacks(ApplicationFramework framework) {
-        this.framework = framework;
+    CallerRollbacks(CoordinatorEngine coordinator) {
+        this.coordinator = coordinator;
     }
 
     /** A confirm may need a row that the caller has locked. A wait for it could then make the caller time out. */
-    void afterCaller(Runnable wait) {
-        framework.afterEnd(wait);
+    static void afterCaller(Runnable wait) {
+        caller().filter(open -> !open.isReadOnly()).ifPresentOrElse(open -> open.afterEnd(wait), wait);
+    }
+
+    private static Optional<ThreadTransaction> caller() {
+        return Frameworks.transaction();
     }
 
     <T> Outcome<T> aroundRun(String gid, Call<T> call) throws InterruptedException {
-        Optional<Caller> caller = framework.caller();
-        if (caller.isEmpty()) {
+        ThreadTransaction caller = caller().orElse(null);
+        if (caller == null) {
             return call.run();
         }
-        if (caller.get().isRollbackOnly()) {
-            throw new IllegalStateException("Transaction '" + gid + "' was not run, because the JTA transaction around"
-                    + " it will be rolled back. Give each TCC transaction its own JTA transaction");
+        Optional<String> pending = caller.pendingRollback();
+        if (pending.isPresent()) { // this one could commit without the caller's writes
+            throw new IllegalStateException("Transaction '" + gid + "' was not run, because the transaction around it"
+                    + " will be rolled back. Give each TCC transaction a transaction of its own. The cause of the"
+                    + " rollback: " + pending.get());
         }
-        return rollBackUnlessCommitted(caller.get(), gid, call);
+        try {
+            return passOn(caller, call.run());
+        } catch (InterruptedException e) { // frameworks commit after a checked exception
+            caller.rollBack("Transaction '" + gid + "' was interrupted", e);
+            throw e;
+        } catch (RuntimeException e) {
+            if (e instanceof ReusedGidException ? !noteUnknown(caller, gid) : mayBeAborted(gid, e)) {
+                caller.rollBack("Transaction '" + gid + "' has failed", e);
+            }
+            throw e;
+        }
     }
 
     Outcome<Void> aroundRunOnce(String gid, Call<Void> call) throws InterruptedException {
-        Optional<Caller> caller = framework.caller();
-        if (caller.isEmpty()) {
+        ThreadTransaction caller = caller().orElse(null);
+        if (caller == null) {
             return call.run();
         }
-        Awaited run = new Awaited(caller.get(), gid);
-        awaited.add(run);
+        Awaited run = new Awaited(caller, gid);
+        awaited.put(run, false);
         try {
-            return rollBackUnlessCommitted(caller.get(), gid, call);
+            return passOn(caller, call.run());
+        } catch (Throwable e) { // the work may throw anything after its run
+            if (e instanceof OutcomeUnknownException
+                    || e instanceof ReusedGidException
+                    || awaited.getOrDefault(run, false)) {
+                rollBackUnknown(caller, gid, e);
+            }
+            throw e;
         } finally {
             awaited.remove(run);
         }
     }
 
-    private <T> Outcome<T> rollBackUnlessCommitted(Caller caller, String gid, Call<T> call)
-            throws InterruptedException {
-        boolean mayCommit = false;
+    /** An exception before the first call to a participant aborts nothing, and the gid can be run again. */
+    private boolean mayBeAborted(String gid, RuntimeException failure) {
         try {
-            Outcome<T> outcome = call.run();
-            mayCommit = outcome instanceof Outcome.Committed
-                    || (outcome instanceof Outcome.Unknown && awaited.contains(new Awaited(caller, gid)));
-            return outcome;
-        } finally {
-            if (!mayCommit && !caller.isRollbackOnly()) {
-                caller.setRollbackOnly();
-                log.info("Transaction '{}' is not known to have committed, so its JTA caller will be rolled back", gid);
-            }
+            return !(failure instanceof LogUnavailableException)
+                    && coordinator.abortCause(gid).isPresent();
+        } catch (RuntimeException e) {
+            failure.addSuppressed(e);
+            return true;
         }
+    }
+
+    private <T> Outcome<T> passOn(ThreadTransaction caller, Outcome<T> outcome) {
+        if (outcome instanceof Outcome.Aborted<T> aborted) {
+            caller.rollBack("Transaction '" + aborted.gid() + "' was aborted: " + aborted.reason(), null);
+        } else if (outcome instanceof Outcome.Unknown<T> unknown && !noteUnknown(caller, unknown.gid())) {
+            rollBackUnknown(caller, unknown.gid(), unknown.cause());
+        }
+        return outcome;
+    }
+
+    /** Returns false if no {@code runOnce} will wait for the outcome. */
+    private boolean noteUnknown(ThreadTransaction caller, String gid) {
+        return awaited.replace(new Awaited(caller, gid), true) != null;
+    }
+
+    private static void rollBackUnknown(ThreadTransaction caller, String gid, @Nullable Throwable cause) {
+        caller.rollBack("The outcome of transaction '" + gid + "' is unknown", cause);
     }
 }

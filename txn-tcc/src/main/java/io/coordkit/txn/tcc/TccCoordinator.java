@@ -2,7 +2,6 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.config.Settings;
 import io.coordkit.internal.assembly.PartContext;
-import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Tcc;
@@ -14,7 +13,6 @@ import io.coordkit.txn.internal.SingleRuns;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.Map;
-import java.util.Optional;
 
 /**
  * Coordinates Try-Confirm-Cancel (TCC) transactions inside the application. Its log is durable, and several
@@ -74,9 +72,9 @@ public final class TccCoordinator extends CoordinatedService implements Tcc {
 
     private final CallerRollbacks callers;
 
-    private TccCoordinator(CoordinatorEngine coordinator, CallerRollbacks callers) {
+    private TccCoordinator(CoordinatorEngine coordinator) {
         super(coordinator);
-        this.callers = callers;
+        this.callers = new CallerRollbacks(coordinator);
     }
 
     /** Returns a builder for a coordinator. */
@@ -100,14 +98,12 @@ public final class TccCoordinator extends CoordinatedService implements Tcc {
 
     /** Builds a TCC coordinator. {@link CoordinatorBuilder} lists the defaults. Not thread-safe. */
     public static final class Builder extends CoordinatorBuilder<Builder> {
-        private Optional<ApplicationFramework> framework = Optional.empty();
 
         private Builder() {}
 
         void configure(
                 String prefix, Settings settings, PartContext context, CoordObserver observer, Deque<Runnable> opened) {
             BuilderSettings.apply(this, prefix, settings, context, observer, opened, this::owner);
-            framework = context.frameworkOfDatabase();
         }
 
         @Override
@@ -128,9 +124,7 @@ public final class TccCoordinator extends CoordinatedService implements Tcc {
          * @throws io.coordkit.txn.TxnException if the log cannot be read
          */
         public Tcc open() {
-            return new TccCoordinator(
-                    startEngine(identity -> Map.of()),
-                    new CallerRollbacks(framework.orElseGet(ApplicationFramework::onClassPath)));
+            return new TccCoordinator(startEngine(identity -> Map.of()));
         }
     }
 }

@@ -29,7 +29,7 @@ final class TccRun implements TccCall {
         this.coordinator = coordinator;
         this.current = current;
         this.callers = callers;
-        this.terms = coordinator.configured(TxnTerms.DEFAULTS.withDefaultWait(callers::afterCaller));
+        this.terms = coordinator.configured(TxnTerms.DEFAULTS.withDefaultWait(CallerRollbacks::afterCaller));
     }
 
     @Override

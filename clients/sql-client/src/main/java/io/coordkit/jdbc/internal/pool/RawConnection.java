@@ -1,6 +1,6 @@
 package io.coordkit.jdbc.internal.pool;
 
-import io.coordkit.internal.framework.JoinScope;
+import io.coordkit.internal.framework.TransactionScope;
 import java.sql.Connection;
 import java.sql.SQLException;
 import javax.sql.DataSource;
@@ -20,7 +20,7 @@ public record RawConnection(Connection connection, @Nullable ReservedConnection 
 
     /** Takes a connection from a data source. The first call on it makes a lazy proxy choose its target now. */
     public static RawConnection from(DataSource source) throws SQLException {
-        JoinScope own = JoinScope.ofCoordkit();
+        TransactionScope own = TransactionScope.ofCoordkit();
         try {
             return borrow(source);
         } finally {

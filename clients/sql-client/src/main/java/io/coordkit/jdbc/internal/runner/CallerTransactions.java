@@ -2,8 +2,11 @@ package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.framework.ApplicationFramework;
-import io.coordkit.internal.framework.JoinScope;
+import io.coordkit.internal.framework.Frameworks;
 import io.coordkit.internal.framework.JoiningSource;
+import io.coordkit.internal.framework.OwnTransaction;
+import io.coordkit.internal.framework.ThreadTransaction;
+import io.coordkit.internal.framework.TransactionScope;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
@@ -26,8 +29,8 @@ public final class CallerTransactions {
 
     public CallerTransactions(UserCodeRunner runner, Dialect dialect) {
         this.runner = runner;
-        this.framework = runner.framework;
         this.source = runner.client.source();
+        this.framework = Frameworks.of(source);
         this.dialect = dialect;
     }
 
@@ -37,30 +40,37 @@ public final class CallerTransactions {
         T run(Statements sql) throws SQLException;
     }
 
-    /** Returns the connection of this thread's transaction: one of the runner or the framework, or a two-phase body. */
+    /**
+     * Returns the connection of this thread's transaction on the data source.
+     *
+     * @throws IllegalStateException if that transaction is read-only
+     */
     public Optional<Connection> current() {
-        return UnmanagedTransactions.of(runner)
-                .map(LocalTransaction::connection)
-                .or(() -> framework.connection(source))
-                .or(() -> joiningInBody().flatMap(JoiningSource::connectionOfBody));
+        Optional<ThreadTransaction> transaction = ThreadTransaction.on(source);
+        if (transaction.filter(ThreadTransaction::isReadOnly).isPresent()) {
+            // Some databases would accept Coordkit's row, while Hibernate drops the application's changes.
+            throw new IllegalStateException(
+                    "A message, a saga, a signal, a cancellation or the id of an inbox cannot be stored, because the"
+                            + " current transaction is read-only. Remove readOnly from the @Transactional that begins it");
+        }
+        return transaction.flatMap(open -> open.connection(source));
     }
 
-    /** A joining source and its pool are one database. A router is asked for its target only in a body. */
-    private Optional<JoiningSource> joiningInBody() {
-        if (JoinScope.bodies().findAny().isEmpty()) {
-            return Optional.empty();
-        }
-        return JoiningSource.behind(source)
-                .or(() -> JoiningSources.all()
-                        .filter(joining -> joining.pool().equals(source)
-                                && JoinScope.joinedBy(joining).isPresent())
-                        .findAny());
+    /** As {@link #current}, but empty for a read-only transaction. */
+    public Optional<Connection> writing() {
+        return ThreadTransaction.on(source).filter(open -> !open.isReadOnly()).flatMap(open -> open.connection(source));
+    }
+
+    /** Whether this thread runs the listeners of its ended transaction on the data source. */
+    public boolean hasEnded() {
+        return framework.hasEnded(source);
     }
 
     /** Rejects a call that commits on its own, if the data source joins a two-phase body on this thread. */
     public void requireNoJoinedBody(String call, String remedy) {
-        Optional<JoinScope.Transaction> body =
-                joiningInBody().flatMap(JoinScope::joinedBy).filter(JoinScope.Transaction::isBody);
+        Optional<OwnTransaction> body = TransactionScope.bodies()
+                .filter(each -> each.connection(source).isPresent())
+                .findFirst();
         if (body.isPresent()) {
             throw new IllegalStateException(
                     call + " would commit on its own, although its data source joins transaction '"
@@ -163,7 +173,10 @@ public final class CallerTransactions {
     private void markRollbackOnly(Connection connection, Throwable failure) {
         try {
             JoiningSource.handleBehind(connection).ifPresent(handle -> handle.abort(failure));
-            framework.markRollbackOnly(source, connection);
+            framework
+                    .transactionOn(source)
+                    .filter(open -> open.owns(connection))
+                    .ifPresent(open -> open.fail(failure));
         } catch (RuntimeException alsoFailed) {
             failure.addSuppressed(alsoFailed);
         }
@@ -173,6 +186,8 @@ public final class CallerTransactions {
     public void afterCommit(Connection connection, Runnable action) {
         LocalTransaction.of(connection)
                 .filter(LocalTransaction::seesAllStatements)
-                .ifPresentOrElse(local -> local.end().atCommit.add(action), () -> framework.afterCommit(action));
+                .ifPresentOrElse(
+                        local -> local.end().atCommit.add(action),
+                        () -> ThreadTransaction.current().ifPresent(open -> open.afterCommit(action)));
     }
 }

@@ -1,32 +1,53 @@
 package io.coordkit.jdbc.internal.runner;
 
-import io.coordkit.internal.framework.JoinScope;
 import io.coordkit.internal.framework.JoiningSource;
+import io.coordkit.internal.framework.OwnTransaction;
 import java.sql.Connection;
+import java.util.Optional;
 import javax.sql.DataSource;
 
-/** Lets a joining source on the same pool take part in a step or in local work, with or without a framework. */
-final class JoinedStep implements JoinScope.Transaction {
+/** The transaction of a step or of local work, with or without a framework. Joining sources on its pool take part. */
+final class JoinedStep extends OwnTransaction {
     private final DataSource pool;
-    private final String name;
+    private final LocalTransaction local;
     private final JoinedConnections connections;
 
     JoinedStep(DataSource source, LocalTransaction local) {
-        FailedCalls failures = local.blocker().failedCalls;
+        super(local.blocker().name(), Kind.STEP);
         this.pool = JoiningSource.poolOf(source);
-        this.name = local.blocker().name();
-        this.connections =
-                new JoinedConnections(local.connection(), name, cause -> failures.add(failures.lastSavepoint(), cause));
+        this.local = local;
+        this.connections = new JoinedConnections(local.connection(), name(), this::fail);
     }
 
     @Override
-    public String name() {
-        return name;
+    public Optional<Connection> connection(DataSource source) {
+        return onlyConnection().filter(_ -> pool.equals(JoiningSource.poolOf(source)));
     }
 
     @Override
-    public boolean isBody() {
-        return false;
+    public Optional<Connection> onlyConnection() {
+        return Optional.of(local.connection());
+    }
+
+    @Override
+    public boolean owns(Connection connection) {
+        return LocalTransaction.of(connection).filter(local::equals).isPresent();
+    }
+
+    @Override
+    public void fail(Throwable cause) {
+        FailedCalls failures = local.blocker().failedCalls;
+        failures.add(failures.lastSavepoint(), cause);
+    }
+
+    @Override
+    public Optional<String> pendingRollback() {
+        return local.blocker().failedCalls.first().map(Throwable::getMessage);
+    }
+
+    @Override
+    public void afterCommit(Runnable action) {
+        local.afterCommit(action);
     }
 
     @Override

@@ -1,8 +1,9 @@
 package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.framework.ApplicationFramework;
-import io.coordkit.internal.framework.JoinScope;
 import io.coordkit.internal.framework.JoiningSource;
+import io.coordkit.internal.framework.OwnTransaction;
+import io.coordkit.internal.framework.TransactionScope;
 import io.coordkit.internal.sql.WatchedConnection;
 import io.coordkit.jdbc.internal.pool.PoolWrapper;
 import java.sql.Connection;
@@ -12,7 +13,7 @@ import java.util.Optional;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
-/** Lends a handle to the transaction of this thread's {@link JoinScope}, or else a connection of the pool. Thread-safe. */
+/** Lends a handle to the transaction of this thread's {@link TransactionScope}, or else a connection of the pool. Thread-safe. */
 final class JoiningDataSource extends PoolWrapper implements JoiningSource {
     private final String database;
     private final ApplicationFramework framework = ApplicationFramework.onClassPath();
@@ -34,7 +35,7 @@ final class JoiningDataSource extends PoolWrapper implements JoiningSource {
 
     @Override
     public Connection getConnection() throws SQLException {
-        Optional<JoinScope.Transaction> joined = JoinScope.joinedBy(this);
+        Optional<OwnTransaction> joined = TransactionScope.joinedBy(this);
         return joined.isPresent() ? guarded(joined.get().handle(this, true)) : ofPool(super.getConnection());
     }
 
@@ -44,13 +45,8 @@ final class JoiningDataSource extends PoolWrapper implements JoiningSource {
         return ofPool(super.getConnection(user, password));
     }
 
-    @Override
-    public Optional<Connection> connectionOfBody() {
-        return JoinScope.joinedBy(this).filter(JoinScope.Transaction::isBody).map(body -> body.handle(this, false));
-    }
-
     private Connection ofPool(Connection connection) {
-        return JoinScope.isOfCoordkit() ? connection : guarded(connection, null);
+        return TransactionScope.isOfCoordkit() ? connection : guarded(connection, null);
     }
 
     @Override
@@ -58,9 +54,9 @@ final class JoiningDataSource extends PoolWrapper implements JoiningSource {
         return guarded(connection, body());
     }
 
-    private Connection guarded(Connection connection, JoinScope.@Nullable Transaction lentIn) {
+    private Connection guarded(Connection connection, @Nullable OwnTransaction lentIn) {
         return WatchedConnection.atEachRun(connection, sql -> {
-            JoinScope.Transaction body = body();
+            OwnTransaction body = body();
             if (body != null && !body.equals(lentIn) && UserSql.writes(sql, connection)) {
                 throw new SQLFeatureNotSupportedException(rejection(body), CommitBlocker.NOT_SUPPORTED);
             }
@@ -68,15 +64,15 @@ final class JoiningDataSource extends PoolWrapper implements JoiningSource {
     }
 
     /** The body in which a write through this source seems to take part. */
-    private JoinScope.@Nullable Transaction body() {
-        return JoinScope.bodies()
+    private @Nullable OwnTransaction body() {
+        return TransactionScope.bodies()
                 .filter(body -> body.covers(this))
                 .findFirst()
-                .or(() -> JoinScope.bodies().findFirst())
+                .or(() -> TransactionScope.bodies().findFirst())
                 .orElse(null);
     }
 
-    private String rejection(JoinScope.Transaction body) {
+    private String rejection(OwnTransaction body) {
         return "A write to database '" + database + "' is rejected, because it would not be part of transaction '"
                 + body.name() + "': "
                 + (body.covers(this)

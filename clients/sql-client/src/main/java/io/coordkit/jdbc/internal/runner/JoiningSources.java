@@ -25,6 +25,13 @@ public final class JoiningSources {
         return source;
     }
 
+    /** Returns the joining sources that are one database with this source. A router is asked for its present target. */
+    public static Stream<JoiningSource> of(DataSource source) {
+        return JoiningSource.behind(source)
+                .map(Stream::of)
+                .orElseGet(() -> all().filter(each -> each.pool().equals(source)));
+    }
+
     public static Stream<JoiningSource> all() {
         synchronized (ALL) {
             return List.copyOf(ALL).stream();

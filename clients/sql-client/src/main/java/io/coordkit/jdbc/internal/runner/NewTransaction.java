@@ -3,7 +3,7 @@ package io.coordkit.jdbc.internal.runner;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.budget.BudgetPermit;
 import io.coordkit.internal.framework.ApplicationFramework;
-import io.coordkit.internal.framework.JoinScope;
+import io.coordkit.internal.framework.TransactionScope;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.FrameworkConnectionTimeout;
@@ -20,7 +20,9 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.List;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -38,6 +40,8 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
 
     /** The latest comes first. There is a second one if the first connection has refused to write. */
     private final Deque<LocalTransaction> attempts = new ArrayDeque<>(2);
+
+    private final List<JoinedStep> steps = new ArrayList<>(1);
 
     private @Nullable FrameworkConnectionTimeout adopted;
     private @Nullable T result;
@@ -57,7 +61,7 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     @SuppressWarnings("NullAway") // The result is null only if the work has returned null.
     T run() throws SQLException {
         WorkGate.requireNotExpired();
-        JoinScope own = JoinScope.ofCoordkit(); // a manager may borrow the connection
+        TransactionScope own = TransactionScope.ofCoordkit(); // a manager may borrow the connection
         try {
             runner.framework.run(runner.client.source(), this);
             if (caller != null && !attempts.isEmpty() && local().end().isCommitted()) {
@@ -68,6 +72,7 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
             own.end();
             attempts.descendingIterator()
                     .forEachRemaining(attempt -> attempt.end().runActions());
+            steps.forEach(JoinedStep::ended);
         }
     }
 
@@ -186,7 +191,10 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     public void work() throws SQLException {
         BudgetPermit.connected();
         runner.routing.watch(local());
-        JoinScope scope = JoinScope.of(new JoinedStep(runner.client.source(), local()));
+        JoinedStep step = new JoinedStep(runner.client.source(), local());
+        steps.add(step);
+        local().last(step::check);
+        TransactionScope scope = TransactionScope.of(step);
         try {
             result = work.run(local());
         } catch (SQLException | RuntimeException e) {
@@ -247,12 +255,7 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
 
     @Override
     public void runAndCommit() throws SQLException {
-        Runnable remove = UnmanagedTransactions.add(runner, local());
-        try {
-            work();
-        } finally {
-            remove.run();
-        }
+        work();
         local().takeBack(); // other threads of the code may still run statements
         beforeCommit();
         allowEnd();

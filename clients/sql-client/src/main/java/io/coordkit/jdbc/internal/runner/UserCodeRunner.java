@@ -2,6 +2,7 @@ package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.budget.BudgetPermit;
 import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.framework.TransactionScope;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.logging.Throttle;
 import io.coordkit.internal.sql.StatementSetting;
@@ -97,7 +98,7 @@ public final class UserCodeRunner {
     public <T> T asCaller(Duration limit, Function<CallerConnections, T> call) {
         boolean hasHook = HookRunner.isInHook() || client.hook().hasHook();
         boolean wasInterrupted = Thread.interrupted();
-        Runnable resume = UnmanagedTransactions.suspend();
+        TransactionScope apart = TransactionScope.outsideOfSteps();
         try (ApplicationFramework.Suspension suspended = framework.suspend(client.source())) {
             CallerConnections caller = new CallerConnections(executor, unpreparedWarnings, suspended, hasHook, limit);
             try {
@@ -108,7 +109,7 @@ public final class UserCodeRunner {
                 }
             }
         } finally {
-            resume.run();
+            apart.end();
             if (wasInterrupted) {
                 Thread.currentThread().interrupt();
             }

@@ -1,9 +1,9 @@
 package io.coordkit.spring.internal.locked;
 
+import io.coordkit.internal.framework.ThreadTransaction;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockLostException;
 import io.coordkit.lock.internal.AwaitedRelease;
-import io.coordkit.spring.internal.transaction.CallerTransaction;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
@@ -75,7 +75,7 @@ final class AsyncHold implements AutoCloseable {
      */
     private static boolean mayWait() {
         return Thread.class.getModule().equals(Thread.currentThread().getClass().getModule())
-                && !(ThreadHolds.HAS_TRANSACTIONS && CallerTransaction.isOpen());
+                && ThreadTransaction.current().isEmpty();
     }
 
     @Override

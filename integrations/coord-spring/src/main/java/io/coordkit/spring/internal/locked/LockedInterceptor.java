@@ -1,10 +1,10 @@
 package io.coordkit.spring.internal.locked;
 
+import io.coordkit.internal.framework.ThreadTransaction;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.internal.AwaitedRelease;
 import io.coordkit.spring.Locked;
-import io.coordkit.spring.internal.transaction.CallerTransaction;
 import io.coordkit.spring.internal.transaction.LockedInDsTransaction;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -58,7 +58,8 @@ final class LockedInterceptor implements MethodInterceptor {
     }
 
     private @Nullable Object runPlain(LockedCall call) throws Exception {
-        boolean endsWithMethod = ThreadHolds.HAS_TRANSACTIONS && !CallerTransaction.isOpen() && !holds.covers(call);
+        boolean endsWithMethod =
+                ThreadHolds.HAS_TRANSACTIONS && ThreadTransaction.current().isEmpty() && !holds.covers(call);
         return endsWithMethod ? dsTransactions.run(call.method(), () -> run(call)) : run(call);
     }
 
@@ -69,7 +70,7 @@ final class LockedInterceptor implements MethodInterceptor {
         }
         // At the end of the caller's transaction, the thread still has its connection. A lock in that database may need
         // this very connection for its release, so the thread must not wait there.
-        boolean endsWithCaller = ThreadHolds.HAS_TRANSACTIONS && CallerTransaction.isOpen();
+        boolean endsWithCaller = ThreadTransaction.current().isPresent();
         return holds.run(
                 call, hold.get(), endsWithCaller ? hold.get()::close : () -> AwaitedRelease.release(hold.get()));
     }

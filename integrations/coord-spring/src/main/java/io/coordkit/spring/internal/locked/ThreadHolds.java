@@ -1,10 +1,10 @@
 package io.coordkit.spring.internal.locked;
 
+import io.coordkit.internal.framework.ThreadTransaction;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockLostException;
 import io.coordkit.lock.internal.engine.HoldMarks;
 import io.coordkit.spring.Locked;
-import io.coordkit.spring.internal.transaction.CallerTransaction;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -80,13 +80,14 @@ final class ThreadHolds {
                 run.hold.close();
                 afterwards.run();
             };
-            if (HAS_TRANSACTIONS) { // the method's own transaction has ended, so an open one is the caller's
-                CallerTransaction.releaseAfter(
-                        () -> {
-                            run.hold.check();
-                            runs.add(run);
-                        },
-                        release);
+            // The method's own transaction has ended, so an open one is the caller's.
+            ThreadTransaction caller = ThreadTransaction.current().orElse(null);
+            if (caller != null) {
+                caller.beforeCommit(() -> {
+                    run.hold.check();
+                    runs.add(run);
+                });
+                caller.atLast(release);
             } else {
                 release.run();
             }

@@ -1,7 +1,8 @@
 package io.coordkit.spring.internal.transaction;
 
-import io.coordkit.internal.framework.JoinScope;
 import io.coordkit.internal.framework.JoiningSource;
+import io.coordkit.internal.framework.OwnTransaction;
+import io.coordkit.internal.framework.TransactionScope;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -46,9 +47,9 @@ final class BodyWarnings implements TransactionExecutionListener {
             joiningSource().ifPresent(source -> warnOnce(JPA, source, next));
         }
         if (!next.isReadOnly() && next.isNewTransaction()) {
-            JoinScope.bodies()
+            TransactionScope.bodies()
                     .findFirst()
-                    .filter(body -> !body.isOfParticipant())
+                    .filter(body -> body.kind() == OwnTransaction.Kind.BODY)
                     .filter(body -> DataSourceKeys.ofManager(manager).isPresent() && !joinsBody())
                     .ifPresent(body -> warnOnce(COMMITS_ALONE, body.name(), next));
         }
@@ -56,7 +57,7 @@ final class BodyWarnings implements TransactionExecutionListener {
 
     @Override
     public void beforeCommit(TransactionExecution ending) {
-        JoinScope.bodies()
+        TransactionScope.bodies()
                 .findFirst()
                 .filter(body -> !logged.contains(EARLY_CALLBACK) && joinsBody() && hasCallbackOfApplication())
                 .ifPresent(body -> warnOnce(EARLY_CALLBACK, body.name(), ending));
@@ -68,8 +69,8 @@ final class BodyWarnings implements TransactionExecutionListener {
 
     private boolean joinsBody() {
         return joiningSource()
-                .flatMap(JoinScope::joinedBy)
-                .filter(JoinScope.Transaction::isBody)
+                .flatMap(TransactionScope::joinedBy)
+                .filter(OwnTransaction::isBody)
                 .isPresent();
     }
 

@@ -17,7 +17,9 @@ import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.jdbc.CannotGetJdbcConnectionException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.TransactionExecutionListener;
@@ -61,6 +63,20 @@ final class JtaTransactions {
     /** Whether the application uses JTA, and this data source may take part in it. */
     static boolean mayEnlist(DataSource source) {
         return managers().findAny().isPresent() && LOCAL_SOURCES.stream().noneMatch(type -> isOrWraps(source, type));
+    }
+
+    /** Returns the connection that the data source lends in this thread's transaction, if it takes part in that. */
+    static Optional<Connection> enlisted(DataSource source) {
+        if (!mayEnlist(source)) {
+            return Optional.empty();
+        }
+        Connection connection = DataSourceUtils.getConnection(source); // Spring closes it with the transaction
+        try {
+            connection.createStatement().close(); // some pools enlist only now
+            return connection.getAutoCommit() ? Optional.empty() : Optional.of(connection);
+        } catch (SQLException e) {
+            throw new CannotGetJdbcConnectionException("The JTA transaction got no connection", e);
+        }
     }
 
     /** Call this before Coordkit begins a transaction on a data source that {@link #mayEnlist}. */

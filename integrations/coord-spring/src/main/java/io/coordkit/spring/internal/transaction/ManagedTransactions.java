@@ -190,7 +190,12 @@ public final class ManagedTransactions {
                                         new ConfigurationException("The transaction cannot run. " + notShared(manager)))
                                 .getConnection();
                         TransactionSynchronizationManager.registerSynchronization(new TransactionBoundary(
-                                transaction, ofManager, duringWork, hasOtherManagers, outer.isOfStarter));
+                                transaction,
+                                ofManager,
+                                duringWork,
+                                keys().toList(),
+                                hasOtherManagers,
+                                outer.isOfStarter));
                         Connection lent = isLent ? ofManager : transaction.adopt(ofManager);
 
                         if (onlyShowsConnection) {

@@ -2,6 +2,7 @@ package io.coordkit.spring.internal.transaction;
 
 import io.coordkit.StepHook;
 import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.framework.ThreadTransaction;
 import io.coordkit.internal.logging.LogContext;
 import io.coordkit.spring.internal.entities.WaitingCaller;
 import java.sql.Connection;
@@ -17,8 +18,10 @@ import javax.sql.DataSource;
  * {@code spring-jdbc} is absent. So it leaves their types to other classes. Thread-safe.
  */
 public class SpringFramework implements ApplicationFramework {
-    private final boolean hasContext = isPresent("org.springframework.scheduling.annotation.Async");
-    private final boolean hasJdbc = hasContext && isPresent("org.springframework.jdbc.datasource.ConnectionHolder");
+    private static final boolean HAS_CONTEXT = isPresent("org.springframework.scheduling.annotation.Async");
+    private static final boolean HAS_TRANSACTIONS =
+            isPresent("org.springframework.transaction.support.TransactionSynchronizationManager");
+    static final boolean HAS_JDBC = HAS_CONTEXT && isPresent("org.springframework.jdbc.datasource.ConnectionHolder");
 
     /** Called by {@link ServiceLoader}. */
     public SpringFramework() {}
@@ -33,7 +36,7 @@ public class SpringFramework implements ApplicationFramework {
     }
 
     protected final boolean hasJdbc() {
-        return hasJdbc;
+        return HAS_JDBC;
     }
 
     /** Returns the manager for a data source. By default, the running applications are asked. Needs {@link #hasJdbc}. */
@@ -48,7 +51,7 @@ public class SpringFramework implements ApplicationFramework {
 
     @Override
     public void run(DataSource source, Transaction transaction) throws SQLException {
-        if (hasJdbc) {
+        if (HAS_JDBC) {
             OuterTransactions.runApart(source, managerOf(source), isOfStarter(), transaction);
         } else {
             ApplicationFramework.super.run(source, transaction);
@@ -58,7 +61,7 @@ public class SpringFramework implements ApplicationFramework {
     @Override
     public <T> T serve(DataSource source, String participant, Supplier<T> work) {
         Optional<ApplicationManagers> owner =
-                hasJdbc && !LogContext.currentTrace().isEmpty()
+                HAS_JDBC && !LogContext.currentTrace().isEmpty()
                         ? ApplicationManagers.ownerOf(source)
                         : Optional.empty();
         return owner.isPresent() ? owner.get().observe(participant, work) : work.get();
@@ -66,76 +69,65 @@ public class SpringFramework implements ApplicationFramework {
 
     @Override
     public Optional<StepHook> hook(DataSource source) {
-        return hasJdbc ? ApplicationManagers.ownerOf(source).flatMap(owner -> owner.hook.admitted()) : Optional.empty();
+        return HAS_JDBC
+                ? ApplicationManagers.ownerOf(source).flatMap(owner -> owner.hook.admitted())
+                : Optional.empty();
     }
 
     @Override
     public Suspension suspend(DataSource source) {
-        return hasJdbc
+        return HAS_JDBC
                 ? OuterTransactions.suspendAll(source, managerOf(source))
                 : ApplicationFramework.super.suspend(source);
     }
 
     @Override
     public <T> T awaitLocalWork(Supplier<T> localWork, Function<Supplier<T>, T> otherThread) {
-        return hasJdbc && OuterTransactions.HAS_HIBERNATE
+        return HAS_JDBC && OuterTransactions.HAS_HIBERNATE
                 ? WaitingCaller.await(localWork, otherThread)
                 : otherThread.apply(localWork);
     }
 
     @Override
     public void requireSynchronous(String name, Object code, Class<?> type) {
-        if (hasContext) {
+        if (HAS_CONTEXT) {
             AsyncBeans.refuse(name, code, type);
         }
     }
 
     @Override
-    public Optional<Connection> connection(DataSource source) {
-        return hasJdbc ? OpenTransaction.connection(source) : Optional.empty();
+    public Optional<ThreadTransaction> transaction() {
+        return HAS_TRANSACTIONS ? SpringTransaction.current() : Optional.empty();
     }
 
     @Override
-    public void afterCommit(Runnable action) {
-        if (hasJdbc) {
-            OpenTransaction.afterCommit(action);
-        }
+    public Optional<ThreadTransaction> transactionOn(DataSource source) {
+        return HAS_JDBC ? BoundConnections.transactionOn(source) : Optional.empty();
     }
 
     @Override
-    public void afterEnd(Runnable wait) {
-        if (hasJdbc) {
-            CallerTransaction.afterEnd(wait);
-        } else {
-            wait.run();
-        }
+    public boolean hasEnded(DataSource source) {
+        return HAS_JDBC && BoundConnections.hasEnded(source);
     }
 
     @Override
     public void requireNotEnded(DataSource source, Connection connection) {
-        if (hasJdbc) {
-            OpenTransaction.requireNotEnded(source, connection);
+        if (HAS_JDBC) {
+            BoundConnections.requireNotEnded(source, connection);
         }
     }
 
     @Override
     public void releaseHandles(boolean flushes) {
-        if (hasJdbc) {
+        if (HAS_JDBC) {
             BoundHandles.release(flushes);
         }
     }
 
     @Override
     public void returnIdleConnections() {
-        if (hasJdbc) {
+        if (HAS_JDBC) {
             BoundHandles.returnIdleConnections();
-        }
-    }
-
-    @Override
-    public void markRollbackOnly(DataSource source, Connection connection) {
-        if (hasJdbc) {
-            OpenTransaction.markRollbackOnly(source, connection);
         }
     }
 }

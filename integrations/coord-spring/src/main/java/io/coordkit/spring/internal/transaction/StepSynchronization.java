@@ -4,6 +4,7 @@ import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import java.sql.SQLException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.TransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -50,13 +51,12 @@ final class StepSynchronization {
     }
 
     private static void requireUnmarked(TransactionStatus status) {
-        for (TransactionSynchronization each : TransactionSynchronizationManager.getSynchronizations()) {
-            if (each instanceof RollbackDemand demand && demand.isPending()) {
-                throw new TxnException(
-                        demand.reason() + ". It ran inside a step, once or inTransaction, so that code is rolled back"
-                                + " too. Run the TCC transaction before that code, and pass it the outcome",
-                        null);
-            }
+        Optional<String> demand = CallerRollback.pending();
+        if (demand.isPresent()) {
+            throw new TxnException(
+                    demand.get() + ". It ran inside a step, once or inTransaction, so that code is rolled back"
+                            + " too. Run the TCC transaction before that code, and pass it the outcome",
+                    null);
         }
         if (status.isRollbackOnly() || ThreadBoundConnection.isAnyRollbackOnly()) {
             throw new TxnException(

@@ -14,7 +14,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * jOOQ simply use it. A manager that is no bean fails: JPA refuses to begin, and this connection refuses to commit.
  * Not thread-safe.
  */
-final class ThreadBoundConnection extends ConnectionHolder {
+class ThreadBoundConnection extends ConnectionHolder {
     ThreadBoundConnection(Connection lent) {
         super(lent);
     }

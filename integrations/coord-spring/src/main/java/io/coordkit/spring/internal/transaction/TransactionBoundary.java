@@ -4,10 +4,11 @@ import io.coordkit.internal.framework.ApplicationFramework;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
-import java.util.stream.Collectors;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 import org.springframework.core.Ordered;
+import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.TransactionExecution;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -23,12 +24,10 @@ final class TransactionBoundary implements TransactionSynchronization {
                     + " that Coordkit runs. Their writes would be repeated with its code. Let the method join the"
                     + " transaction, or call it after the commit";
 
-    /** From this class up to the method of the manager that has decided to suspend. */
-    private static final int FRAMES = 6;
-
     private final ApplicationFramework.Transaction transaction;
     private final Connection connection;
     private final BoundResources duringWork;
+    private final List<Object> keys;
     private final boolean hasOtherManagers;
     private final boolean isOfStarter;
     private final BoundResources whileSuspended = new BoundResources();
@@ -36,17 +35,22 @@ final class TransactionBoundary implements TransactionSynchronization {
     private boolean isExplained = true;
     private boolean hasLeft;
 
-    /** @param duringWork is closed before the listeners of the ended transaction run */
+    /**
+     * @param duringWork is closed before the listeners of the ended transaction run
+     * @param keys those of the manager's resources. The first is its data source
+     */
     TransactionBoundary(
             ApplicationFramework.Transaction transaction,
             Connection connection,
             BoundResources duringWork,
+            List<Object> keys,
             boolean hasOtherManagers,
             boolean isOfStarter) {
         this.isOfStarter = isOfStarter;
         this.transaction = transaction;
         this.connection = connection;
         this.duringWork = duringWork;
+        this.keys = keys;
         this.hasOtherManagers = hasOtherManagers;
     }
 
@@ -77,26 +81,54 @@ final class TransactionBoundary implements TransactionSynchronization {
     @Override
     public void suspend() {
         if (!isEnding) {
-            if (!hasOtherManagers || !isForOtherManager()) {
+            if (!hasOtherManagers) {
                 throw forbidden(MUST_STAY);
             }
             isExplained = false;
             whileSuspended.replace(TransactionBoundary.class, this);
+            keys.forEach(key -> whileSuspended.replace(key, BoundResources.peek(key)));
+            if (BoundResources.peek(keys.getFirst()) instanceof ConnectionHolder holder) {
+                Anchor anchor = new Anchor(holder);
+                whileSuspended.replace(keys.getFirst(), anchor);
+                whileSuspended.atClose(anchor::lift);
+            }
         }
     }
 
     /**
-     * Reads the call stack, because Spring gives a callback no reason and tells no listener of NOT_SUPPORTED. That must be
-     * rejected before its code writes. Only a manager without a transaction suspends directly in
-     * {@code getTransaction}. Any other stack causes a refusal. {@code SuspensionTest} fails if Spring changes these
-     * calls.
+     * Keeps the connection on the thread. Spring gives {@link #suspend} no reason, and tells no listener of NOT_SUPPORTED,
+     * which must be rejected before its code writes. But only the transaction's own manager goes on to unbind the
+     * connection. If that fails, Spring calls {@link #resume}, which binds all of the manager's resources again.
      */
-    private static boolean isForOtherManager() {
-        return StackWalker.getInstance()
-                .walk(frames -> frames.limit(FRAMES)
-                        .map(StackWalker.StackFrame::getMethodName)
-                        .collect(Collectors.joining(" ")))
-                .contains("suspend getTransaction");
+    private final class Anchor extends ThreadBoundConnection {
+        private final ConnectionHolder replaced;
+        private boolean isLifted;
+
+        Anchor(ConnectionHolder replaced) {
+            super(replaced.getConnection());
+            this.replaced = replaced;
+            setTransactionActive(true);
+        }
+
+        /** Spring calls this right after it has unbound a resource. */
+        @Override
+        public boolean isVoid() {
+            boolean isSuspending = !isExplained
+                    && TransactionSynchronizationManager.isActualTransactionActive()
+                    && !TransactionSynchronizationManager.isSynchronizationActive();
+            if (isSuspending && !isLifted && BoundResources.peek(keys.getFirst()) == null) {
+                isLifted = true;
+                throw forbidden(MUST_STAY);
+            }
+            return false;
+        }
+
+        void lift() {
+            isLifted = true;
+            if (isRollbackOnly()) {
+                replaced.setRollbackOnly();
+            }
+        }
     }
 
     /** Call this before a manager begins any transaction on this thread. */

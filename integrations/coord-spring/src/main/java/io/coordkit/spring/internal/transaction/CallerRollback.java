@@ -1,7 +1,7 @@
-package io.coordkit.spring;
+package io.coordkit.spring.internal.transaction;
 
-import io.coordkit.spring.internal.transaction.CallerTransaction;
-import io.coordkit.spring.internal.transaction.RollbackDemand;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -12,7 +12,6 @@ import org.springframework.transaction.interceptor.TransactionAspectSupport;
 import org.springframework.transaction.support.DefaultTransactionStatus;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.util.ClassUtils;
 
 /**
  * A demand that the Spring transaction of a caller ends with a rollback. This class can only be used if
@@ -22,46 +21,33 @@ import org.springframework.util.ClassUtils;
  */
 record CallerRollback(
         String reason, @Nullable Throwable cause, @Nullable TransactionStatus ofMethod)
-        implements TransactionSynchronization, RollbackDemand {
+        implements TransactionSynchronization {
     private static final Logger log = LoggerFactory.getLogger(CallerRollback.class);
-    private static final boolean HAS_JDBC = ClassUtils.isPresent(
-            "org.springframework.jdbc.datasource.JdbcTransactionObjectSupport", CallerRollback.class.getClassLoader());
 
     /**
      * Lets the transaction of the current thread end with a rollback. If it was begun by an annotation, the annotated
      * method still returns its result. If it was begun in code, its commit fails with this reason.
      */
     static void demand(String reason, @Nullable Throwable cause) {
-        if (CallerTransaction.isOpen()) {
-            TransactionStatus ofMethod = ofAnnotatedMethod();
-            TransactionSynchronizationManager.registerSynchronization(new CallerRollback(reason, cause, ofMethod));
-            if (ofMethod != null) {
-                ofMethod.setRollbackOnly();
-                log.info("The Spring transaction of {} will be rolled back. {}", ofMethod.getTransactionName(), reason);
-            }
+        TransactionStatus ofMethod = ofAnnotatedMethod();
+        TransactionSynchronizationManager.registerSynchronization(new CallerRollback(reason, cause, ofMethod));
+        if (ofMethod != null) {
+            ofMethod.setRollbackOnly();
+            log.info("The Spring transaction of {} will be rolled back. {}", ofMethod.getTransactionName(), reason);
         }
     }
 
-    /**
-     * Checks that a TCC transaction may run in the open transaction of the current thread.
-     *
-     * @throws IllegalStateException if a rollback was demanded and has not happened yet
-     */
-    static void refuseIfPending(String gid) {
-        for (TransactionSynchronization each : TransactionSynchronizationManager.getSynchronizations()) {
-            if (each instanceof CallerRollback rollback && rollback.isPending()) {
-                throw new IllegalStateException(
-                        "Transaction '" + gid + "' was not run, because the Spring transaction around it will be"
-                                + " rolled back. Give each TCC transaction its own Spring transaction. The cause of the"
-                                + " rollback: " + rollback.reason(),
-                        rollback.cause());
-            }
-        }
+    /** Returns the reason of a demand on this thread's transaction that no rollback has met yet. */
+    static Optional<String> pending() {
+        return TransactionSynchronizationManager.getSynchronizations().stream()
+                .flatMap(each -> each instanceof CallerRollback demand && demand.isPending()
+                        ? Stream.of(demand.reason())
+                        : Stream.empty())
+                .findFirst();
     }
 
     /** After its end, a method has either rolled back to a savepoint, or marked the transaction of its caller. */
-    @Override
-    public boolean isPending() {
+    private boolean isPending() {
         return ofMethod == null
                 || !ofMethod.isCompleted()
                 || (ofMethod instanceof DefaultTransactionStatus known && known.isGlobalRollbackOnly());
@@ -82,7 +68,7 @@ record CallerRollback(
     private static @Nullable TransactionStatus ofAnnotatedMethod() {
         try {
             TransactionStatus status = TransactionAspectSupport.currentTransactionStatus();
-            return HAS_JDBC && Jdbc.isSuspended(status) ? null : status;
+            return SpringFramework.HAS_JDBC && Jdbc.isSuspended(status) ? null : status;
         } catch (NoTransactionException e) {
             return null;
         }

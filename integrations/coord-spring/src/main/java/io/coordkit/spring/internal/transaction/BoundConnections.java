@@ -1,0 +1,162 @@
+package io.coordkit.spring.internal.transaction;
+
+import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.framework.ThreadTransaction;
+import java.sql.Connection;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DataSourceUtils;
+import org.springframework.jdbc.datasource.JdbcTransactionObjectSupport;
+import org.springframework.transaction.TransactionExecution;
+import org.springframework.transaction.support.DefaultTransactionStatus;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Tells to which transaction the connections of this thread belong. Spring also binds connections that will not commit:
+ * while the listeners of an ended transaction run, and if {@code JdbcTemplate} is used in a transaction on another data
+ * source. Needs {@code spring-jdbc}.
+ */
+final class BoundConnections {
+    private BoundConnections() {}
+
+    /** Returns the holder of a manager's connection, or null. */
+    static @Nullable Object holderOf(TransactionExecution execution) {
+        return execution instanceof DefaultTransactionStatus status
+                        && status.getTransaction() instanceof JdbcTransactionObjectSupport jdbc
+                        && jdbc.hasConnectionHolder()
+                ? jdbc.getConnectionHolder()
+                : null;
+    }
+
+    static Optional<ThreadTransaction> transactionOn(DataSource source) {
+        Object bound = TransactionSynchronizationManager.getResource(keyOf(source));
+        TransactionMark mark = bound == null ? null : TransactionMark.of(bound);
+        if (mark != null) {
+            return mark.hasEnded() ? Optional.empty() : Optional.of(new SpringTransaction(mark, mark.isReadOnly));
+        }
+        return bound instanceof ThreadBoundConnection
+                ? Optional.of(new SpringTransaction(null, false))
+                : SpringTransaction.current()
+                        .filter(open -> open.connection(source).isPresent());
+    }
+
+    static Optional<Connection> of(SpringTransaction transaction, DataSource source) {
+        Object bound = TransactionSynchronizationManager.getResource(keyOf(source));
+        if (bound instanceof ConnectionHolder holder
+                && (holder instanceof ThreadBoundConnection || holder.equals(holderOf(transaction)))) {
+            return Optional.of(holder.getConnection());
+        }
+        TransactionMark mark = transaction.mark();
+        return mark != null && mark.isJta && OuterTransactions.HAS_JTA
+                ? JtaTransactions.enlisted(source)
+                : Optional.empty();
+    }
+
+    static Optional<Connection> onlyOneOf(SpringTransaction transaction) {
+        return Optional.ofNullable(holderOf(transaction)).map(ConnectionHolder::getConnection);
+    }
+
+    static boolean mayBelongTo(SpringTransaction transaction, Connection connection) {
+        ConnectionHolder holder = holderOf(transaction);
+        TransactionMark mark = transaction.mark();
+        return holder == null ? mark != null && mark.isJta : holds(holder, connection);
+    }
+
+    /** Returns whether the mark is still there: a rollback to a savepoint removes it. The manager of JPA ignores it. */
+    static BooleanSupplier markRollbackOnly(SpringTransaction transaction) {
+        ConnectionHolder holder = holderOf(transaction);
+        if (holder == null) {
+            return () -> true;
+        }
+        holder.setRollbackOnly();
+        return holder::isRollbackOnly;
+    }
+
+    static boolean hasEnded(DataSource source) {
+        return endedHolder(source) != null;
+    }
+
+    static void requireNotEnded(DataSource source, Connection connection) {
+        ConnectionHolder holder = endedHolder(source);
+        if (holder != null && holds(holder, connection)) {
+            throw new IllegalStateException(ApplicationFramework.ENDED);
+        }
+    }
+
+    private static @Nullable ConnectionHolder endedHolder(DataSource source) {
+        if (!(TransactionSynchronizationManager.getResource(keyOf(source)) instanceof ConnectionHolder holder)) {
+            return null;
+        }
+        TransactionMark mark = TransactionMark.of(holder);
+        return mark != null && mark.hasEnded() ? holder : null;
+    }
+
+    /** Without a mark, the holder is known only if this thread has no second one. */
+    private static @Nullable ConnectionHolder holderOf(SpringTransaction transaction) {
+        TransactionMark mark = transaction.mark();
+        if (mark != null) {
+            return (ConnectionHolder) mark.holder;
+        }
+        List<ConnectionHolder> unmarked =
+                List.copyOf(TransactionSynchronizationManager.getResourceMap().keySet()).stream()
+                        .flatMap(key -> key instanceof DataSource source
+                                        && BoundResources.peek(source) instanceof ConnectionHolder holder
+                                        && isOfUnannounced(source, holder)
+                                ? Stream.of(holder)
+                                : Stream.empty())
+                        .toList();
+        return unmarked.size() == 1 ? unmarked.getFirst() : null;
+    }
+
+    /** {@code JdbcTemplate} and the manager of JDBC both synchronize their holders. The manager of JPA does not. */
+    private static boolean isOfUnannounced(DataSource source, ConnectionHolder holder) {
+        return !(holder instanceof OtherDataSource || holder instanceof ThreadBoundConnection)
+                && TransactionMark.of(holder) == null
+                && (!holder.isSynchronizedWithTransaction() || new JdbcManager(source).hasTransaction());
+    }
+
+    /** Only a manager may ask a holder whether it has a transaction. */
+    @SuppressWarnings("serial")
+    private static final class JdbcManager extends DataSourceTransactionManager {
+        JdbcManager(DataSource source) {
+            super(source);
+        }
+
+        boolean hasTransaction() {
+            return isExistingTransaction(doGetTransaction());
+        }
+    }
+
+    /** The transaction may be on a joining source for this pool, or on the pool of this joining source. */
+    private static DataSource keyOf(DataSource source) {
+        DataSource key = DataSourceKeys.of(source);
+        if (isOpenOn(key)) {
+            return key;
+        }
+        return TransactionSynchronizationManager.getResourceMap().keySet().stream()
+                .filter(bound -> bound instanceof DataSource other && DataSourceKeys.areTwins(key, other))
+                .map(DataSource.class::cast)
+                .filter(twin -> isOpenOn(twin) || BoundResources.peek(key) == null)
+                .findFirst()
+                .orElse(key);
+    }
+
+    private static boolean isOpenOn(DataSource key) {
+        if (!(BoundResources.peek(key) instanceof ConnectionHolder holder)) {
+            return false;
+        }
+        TransactionMark mark = TransactionMark.of(holder);
+        return holder instanceof ThreadBoundConnection || (mark != null && !mark.hasEnded());
+    }
+
+    private static boolean holds(ConnectionHolder holder, Connection connection) {
+        return DataSourceUtils.getTargetConnection(holder.getConnection())
+                .equals(DataSourceUtils.getTargetConnection(connection));
+    }
+}
