@@ -112,7 +112,7 @@ public interface Hold extends AutoCloseable {
      * Closes this hold, and waits until the store has acknowledged the release. After that, another process can get the
      * lock, unless the minimum time of a lease is still running. Returns at once if there is nothing to release: other
      * holds from {@link #reenter} are open, or the lock was handed over to a waiter of the same client. The hold may
-     * already be closed.
+     * already be closed. Unlike {@link #close}, this does not keep the lock for the thread's transaction.
      *
      * @param wait how long to wait for the store
      * @throws LockUnreachableException if the store did not acknowledge the release in time. The hold is closed
@@ -125,6 +125,10 @@ public interface Hold extends AutoCloseable {
      * Closes this hold. The lock is released when all its holds are closed. This method does not wait for the store's
      * answer, never throws an exception, and is idempotent. If the lock was lost, closing does not affect its next
      * holder.
+     *
+     * <p>Inside a transaction that may write, the lock stays held until that transaction ends, so the next holder sees its
+     * writes. Meanwhile, this thread can acquire the lock again. If the lock is lost before the commit, the transaction is
+     * rolled back. This applies to Spring, to JTA with {@code Jta.dataSource}, and to steps and two-phase bodies.
      *
      * <p>If the JVM exits while the lock client is still open, the exit waits up to 3 seconds for releases that have
      * begun. If you close a lock with a lease during the exit, for example in a shutdown hook, this method itself waits

@@ -88,6 +88,11 @@ final class ClientMutex implements Mutex, AsyncAttempt {
     }
 
     private Optional<Hold> request(Waiter waiter, TimeLimit limit) throws InterruptedException {
+        Optional<Hold> kept = reenterKept();
+        if (kept.isPresent()) {
+            HoldMarks.usedByThisThread(kept.get());
+            return kept;
+        }
         LockEntry lock = client.enqueue(id, waiter);
         try {
             limit.enforce(lock);
@@ -153,7 +158,7 @@ final class ClientMutex implements Mutex, AsyncAttempt {
     }
 
     private CompletableFuture<Hold> promise(Waiter waiter, Duration wait) {
-        CompletableFuture<Hold> promise = new CompletableFuture<>();
+        CompletableFuture<Hold> promise = new PromisedHold(client.kept, id);
         var unusedEnd = promise.whenComplete((hold, failure) -> {
             if (failure != null) { // cancelled by the caller; after other failures, this does nothing
                 LockDriver.update(waiter, state -> state.withdraw(waiter, "cancelled"));
@@ -204,6 +209,16 @@ final class ClientMutex implements Mutex, AsyncAttempt {
     @Override
     public FencedLock asReentrantLock() {
         return new JdkLock(this, id, client.threadLocks);
+    }
+
+    /** See {@link KeptLocks#reenter}. */
+    Optional<Hold> reenterKept() throws InterruptedException {
+        return client.kept.reenter(id);
+    }
+
+    /** Returns the name of a lock that the current thread has unlocked, but keeps until its transaction ends. */
+    Optional<String> keptByThisThread() {
+        return client.kept.anyOfThisThread();
     }
 
     boolean isHeldByThisThread() {

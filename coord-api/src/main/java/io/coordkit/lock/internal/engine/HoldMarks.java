@@ -1,7 +1,9 @@
 package io.coordkit.lock.internal.engine;
 
 import io.coordkit.lock.Hold;
+import io.coordkit.lock.Mutex;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -24,6 +26,16 @@ public final class HoldMarks {
                     return hold;
                 },
                 _ -> {});
+    }
+
+    /** Notes that this hold stays open only until the thread's transaction ends, so the thread may acquire it again. */
+    public static void awaitsCommit(Hold hold) {
+        partsOf(hold).forEach(LockHold::awaitCommit);
+    }
+
+    /** Returns a new hold, if the current thread has unlocked this lock, but keeps it until its transaction ends. */
+    public static Optional<Hold> reenterKept(Mutex mutex) throws InterruptedException {
+        return mutex instanceof ClientMutex own ? own.reenterKept() : Optional.empty();
     }
 
     /** Returns whether the thread to which this hold belongs has begun to close the client. */

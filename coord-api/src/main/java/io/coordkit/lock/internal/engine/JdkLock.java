@@ -43,7 +43,8 @@ final class JdkLock implements FencedLock {
     }
 
     private Optional<Hold> acquire() throws InterruptedException {
-        return Optional.of(mutex.acquire(LockArguments.MAX_WAIT));
+        return Optional.of(
+                mutex.acquire(mutex.keptByThisThread().isPresent() ? KeptLocks.LONGEST_WAIT : LockArguments.MAX_WAIT));
     }
 
     @Override

@@ -46,7 +46,8 @@ public final class LeaseRestart {
     private static CompletableFuture<Void> extend(Hold hold, Duration lease) {
         try {
             if (hold instanceof LockHold own) {
-                return own.extendAsync(lease);
+                // A lock that the thread has kept for its transaction may have no lease.
+                return own.hasLease() ? own.extendAsync(lease) : CompletableFuture.completedFuture(null);
             }
             return Interrupts.deferred(
                     () -> { // an application's own implementation can only block

@@ -32,6 +32,7 @@ public final class LockEngine {
     final RenewalWatchdog watchdog;
     final ExitHook exit;
     final ThreadLocks threadLocks = new ThreadLocks();
+    final KeptLocks kept = new KeptLocks();
     /** The latest release for which a thread has waited in vain. */
     volatile CompletableFuture<?> overdueRelease = CompletableFuture.completedFuture(null);
 

@@ -74,7 +74,7 @@ final class LockHold implements Hold, AwaitedRelease {
     }
 
     @Override
-    public Hold reenter() {
+    public LockHold reenter() {
         check();
         if (!lock.compute(state -> ownership.enter())) {
             String reason = ownership.lossReason();
@@ -137,14 +137,54 @@ final class LockHold implements Hold, AwaitedRelease {
     void usedByThisThread() {
         thread = Thread.currentThread();
         ownership.belongsToAThread(this);
+        var _ = guardThisThread();
+    }
+
+    /** Adds this hold to the {@link LocksInUse} of the current thread, and returns it. */
+    Hold guardThisThread() {
         LocksInUse mine = LocksInUse.ofThisThread();
         users = mine;
         mine.add(this);
+        return this;
+    }
+
+    /** Notes that this hold stays open only until a transaction ends. */
+    void awaitCommit() {
+        leaveUsers();
+        lock.update(state -> {
+            if (!isClosed()) {
+                ownership.awaitsCommit(this);
+            }
+        });
+    }
+
+    /** Returns whether no code works under any hold of this lock. */
+    boolean onlyAwaitsCommit() {
+        return lock.compute(state -> ownership.onlyAwaitsCommit());
+    }
+
+    boolean sharesLockWith(@Nullable LockHold other) {
+        return other != null && ownership.equals(other.ownership);
+    }
+
+    LockId id() {
+        return lock.id();
+    }
+
+    boolean guardsData() {
+        return ownership.guardsData();
+    }
+
+    private void leaveUsers() {
+        LocksInUse known = users;
+        if (known != null) {
+            known.remove(this);
+        }
     }
 
     /** Returns whether code may rely on this hold to protect data. */
     boolean isInUse() {
-        return ownership.guardsData() && isHeld();
+        return guardsData() && isHeld();
     }
 
     long grantedAt() {
@@ -218,6 +258,9 @@ final class LockHold implements Hold, AwaitedRelease {
 
     @Override
     public void close() {
+        if (!isClosed()) {
+            lock.client().kept.keep(this);
+        }
         // If another shutdown hook closes this hold, the process may end as soon as this method returns.
         if (closeAtOnce() && lock.id().lease() != null && lock.isExiting()) {
             ExitHook.await(released());
@@ -228,10 +271,7 @@ final class LockHold implements Hold, AwaitedRelease {
     boolean closeAtOnce() {
         boolean first = closed.compareAndSet(false, true);
         if (first) {
-            LocksInUse known = users;
-            if (known != null) {
-                known.remove(this);
-            }
+            leaveUsers();
             lock.update(state -> state.close(ownership, this));
         }
         return first;
@@ -240,6 +280,7 @@ final class LockHold implements Hold, AwaitedRelease {
     @Override
     public void closeAndWait(Duration wait) throws InterruptedException {
         closeAtOnce();
+        lock.client().kept.giveUp(this);
         LockArguments.checkWait(wait);
         String outcome;
         try {

@@ -1,6 +1,7 @@
 package io.coordkit.lock.internal.engine;
 
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -21,6 +22,9 @@ final class LockOwnership {
     private final CompletableFuture<Void> stopped = new CompletableFuture<>();
     /** The open holds that belong to a thread. */
     private final Set<LockHold> withThread = new CopyOnWriteArraySet<>();
+
+    /** The open holds under which no code works any more. They wait for the end of a transaction. */
+    private final Set<LockHold> awaitingCommit = new HashSet<>(0);
 
     private int openHolds = 1;
     private boolean handedOver;
@@ -101,6 +105,14 @@ final class LockOwnership {
         return withThread.stream().filter(hold -> hold.isIdle(closer)).count() == openHolds;
     }
 
+    void awaitsCommit(LockHold hold) {
+        awaitingCommit.add(hold);
+    }
+
+    boolean onlyAwaitsCommit() {
+        return awaitingCommit.size() == openHolds;
+    }
+
     /** Adds a hold. Returns false if the lock was lost, or if all its holds are closed. */
     boolean enter() {
         if (lossReason != null || openHolds == 0) {
@@ -114,6 +126,7 @@ final class LockOwnership {
     boolean leave(LockHold hold) {
         onLost.removeIf(listener -> listener.hold() == hold);
         withThread.remove(hold);
+        awaitingCommit.remove(hold);
         openHolds--;
         return openHolds == 0;
     }

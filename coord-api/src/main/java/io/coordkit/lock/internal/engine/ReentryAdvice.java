@@ -7,10 +7,17 @@ import io.coordkit.lock.Mutex;
 public final class ReentryAdvice {
     private ReentryAdvice() {}
 
-    /** Returns the sentences that follow the timeout's message; empty unless the current thread holds the lock. */
+    /** Returns the sentences that follow the timeout's message; empty unless the current thread holds or keeps a lock. */
     public static String of(Mutex mutex) {
-        if (!(mutex instanceof ClientMutex standard) || !standard.isHeldByThisThread()) {
+        if (!(mutex instanceof ClientMutex standard)) {
             return "";
+        }
+        if (!standard.isHeldByThisThread()) {
+            return standard.keptByThisThread()
+                    .map(kept -> ". This thread has unlocked '" + LogText.excerpt(kept) + "', but keeps it until its"
+                            + " transaction ends. That can deadlock with a thread that locks in another order. Lock the"
+                            + " names in sorted order, or together with multiLock")
+                    .orElse("");
         }
         String advice = standard.isReadWrite()
                 ? "acquire cannot reenter, upgrade or downgrade a read-write lock: close the hold first."

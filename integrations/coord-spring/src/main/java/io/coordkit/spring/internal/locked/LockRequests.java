@@ -7,6 +7,7 @@ import io.coordkit.lock.LockClient;
 import io.coordkit.lock.LockTimeoutException;
 import io.coordkit.lock.Mutex;
 import io.coordkit.lock.internal.AsyncAttempt;
+import io.coordkit.lock.internal.engine.HoldMarks;
 import io.coordkit.lock.internal.engine.LeaseRestart;
 import io.coordkit.lock.internal.engine.LockFutures;
 import io.coordkit.lock.internal.engine.MultiRequest;
@@ -60,11 +61,26 @@ final class LockRequests {
     private Hold awaitOwn(LockedCall call) throws InterruptedException {
         Map<String, Hold> reentered = reenter(call, holds::find);
         if (call.locksEach()) {
+            addKept(call, reentered);
             return await(send(call, reentered));
         }
         LockKey key = call.keys().get(0);
         Hold outer = reentered.get(key.name());
         return outer != null ? outer : acquire(call.method(), key, call.method().longestWait());
+    }
+
+    /** The requests for the elements run on other threads, which would wait for the end of this thread's transaction. */
+    private void addKept(LockedCall call, Map<String, Hold> reentered) throws InterruptedException {
+        try {
+            for (LockKey key : call.keys()) {
+                if (!reentered.containsKey(key.name())) {
+                    HoldMarks.reenterKept(mutex(call.method(), key)).ifPresent(hold -> reentered.put(key.name(), hold));
+                }
+            }
+        } catch (RuntimeException | InterruptedException e) {
+            reentered.values().forEach(Hold::close);
+            throw e;
+        }
     }
 
     private Hold acquire(LockedMethod method, LockKey key, Duration wait) throws InterruptedException {

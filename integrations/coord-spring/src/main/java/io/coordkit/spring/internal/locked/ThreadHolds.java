@@ -83,6 +83,8 @@ final class ThreadHolds {
             // The method's own transaction has ended, so an open one is the caller's.
             ThreadTransaction caller = ThreadTransaction.current().orElse(null);
             if (caller != null) {
+                HoldMarks.awaitsCommit(given);
+                HoldMarks.awaitsCommit(run.hold);
                 caller.beforeCommit(() -> {
                     run.hold.check();
                     runs.add(run);
