@@ -33,6 +33,8 @@ public enum AbortCode {
     INTERRUPTED("interrupted"),
     /** The caller's {@link LocalWork} failed. Its writes were to be committed together with the decision. */
     LOCAL_WORK_FAILED("local-work-failed"),
+    /** The transaction was to commit with the database transaction of its caller, and that was rolled back. */
+    CALLER_ROLLED_BACK("caller-rolled-back"),
     /**
      * The transaction log did not answer when the decision was to be written. When the log answered again, it contained
      * no decision, so the transaction was aborted.

@@ -8,9 +8,11 @@ import java.sql.SQLException;
  * For example, a shop inserts its order row here. These writes commit in the same database transaction as the commit
  * decision. So the order exists only if the distributed transaction is committed.
  *
- * <p>The work runs on the caller's thread, with its tenant, user and trace. It does not join a database transaction
- * that the caller has open. If a routing data source gives this thread a connection to another database than the log's,
+ * <p>The work runs on the caller's thread, with its tenant, user and trace. If a routing data source gives this thread a connection to another database than the log's,
  * the transaction is aborted.
+ *
+ * <p>If TCC {@linkplain Tcc.TccCall#run(Tcc.TccBody) joins the caller's transaction}, the work runs once, on that
+ * transaction's connection, and the rest of this page does not apply. Otherwise it has a transaction of its own.
  *
  * <p>In some cases, the work runs on a thread of the coordinator instead, without the caller's tenant and user.
  * Examples are a log in the files of an embedded H2, and the setting {@code own-writes-as-caller=false}.

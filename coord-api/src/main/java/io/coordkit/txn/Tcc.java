@@ -53,6 +53,11 @@ public interface Tcc extends TxnService {
          * the outcome is the same, and Coordkit retries in the background. An interrupt ends the wait, and the thread
          * stays interrupted.
          *
+         * <p>Inside a database transaction that may write, such as that of {@code @Transactional}, the decision is stored
+         * in that transaction. {@link Outcome.Committed} then means that both commit together. The confirms follow its
+         * commit, and the cancels its rollback, after which the gid stays aborted. Any other outcome rolls it back. In a
+         * step, a destination or {@code Inbox.once}, this method commits on its own, because that code runs again.
+         *
          * <p>If this method is called inside the body of another transaction, on the same thread and coordinator, it
          * adds its branches to that outer transaction. The result is then {@link Outcome.Joined}. If this inner body
          * fails, no participant of the outer transaction is called either. The outer {@code run} then throws a
@@ -62,6 +67,8 @@ public interface Tcc extends TxnService {
          * decision. After a commit, this run has no effect, and returns {@linkplain Outcome.Committed the first run's
          * value}, even if its own body fails.
          *
+         * @throws IllegalStateException if the caller's transaction may write, and is not in the log's database. Also if it
+         *     can only roll back. No participant was called
          * @throws ReusedGidException if an earlier run has committed the gid with other requests
          * @throws AlreadyCommittedException if an earlier run has committed the gid, and its value cannot be returned
          * @throws LogUnavailableException if the log has not answered for the length of the coordinator's lease, or
@@ -95,7 +102,7 @@ public interface Tcc extends TxnService {
          * {@code stored} loads from your tables. Use this if the log cannot store the value, or if a request contains a
          * time or a fresh ID: the requests are not compared with those of the commit.
          *
-         * <p>{@code stored} runs on this thread unless this run has made the commit. It runs when all branches
+         * <p>{@code stored} runs on this thread, outside of its transactions, unless this run has made the commit. It runs when all branches
          * have committed. This method waits for that until the
          * transaction's timeout, but for at least 1 s. If the wait ends or {@code stored} throws an exception, the outcome
          * is {@link Outcome.Unknown}. A call that joins an outer transaction ignores {@code stored}.

@@ -81,6 +81,11 @@ public interface ApplicationFramework {
         return () -> {};
     }
 
+    /** Hides this thread's transaction and its sessions, if it has one. Returns the action that resumes it. */
+    default Runnable hideTransaction() {
+        return pause();
+    }
+
     /**
      * Hides this thread's transactions and sessions until the result is closed. Local work runs meanwhile. It keeps the
      * caller's tenant and user, but must not commit or roll back anything of the caller.

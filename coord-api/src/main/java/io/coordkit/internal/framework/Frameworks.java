@@ -1,8 +1,11 @@
 package io.coordkit.internal.framework;
 
 import java.lang.ref.WeakReference;
+import java.util.ArrayDeque;
+import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.concurrent.CopyOnWriteArrayList;
 import javax.sql.DataSource;
 
@@ -29,6 +32,24 @@ public final class Frameworks {
         return JoiningSource.poolOf(source) instanceof ApplicationFramework.Source given
                 ? given.framework()
                 : ON_CLASS_PATH;
+    }
+
+    /** Runs code apart from this thread's transactions, if it has any. */
+    public static <T> T outside(Callable<T> code) throws Exception {
+        Deque<Runnable> resume = new ArrayDeque<>();
+        try {
+            resume.push(TransactionScope.ofCoordkit()::end);
+            resume.push(ON_CLASS_PATH.hideTransaction());
+            for (WeakReference<ApplicationFramework> each : BROUGHT) {
+                ApplicationFramework framework = each.get();
+                if (framework != null) {
+                    resume.push(framework.hideTransaction());
+                }
+            }
+            return code.call();
+        } finally {
+            resume.forEach(Runnable::run);
+        }
     }
 
     /** Returns the transaction that any framework has on this thread. */

@@ -43,7 +43,12 @@ public final class TransactionScope {
 
     /** Begins a scope in which joining sources are plain pools. */
     public static TransactionScope ofCoordkit() {
-        return begin(links(), true, isRetried());
+        return ofRunner(false);
+    }
+
+    /** As {@link #ofCoordkit}, around a whole transaction with the application's code and listeners. */
+    public static TransactionScope ofRunner(boolean isRetried) {
+        return begin(links(), true, isRetried || isRetried());
     }
 
     /** Begins a scope for code that runs again after a failure: a step, a destination, or the work of {@code once}. */

@@ -2,6 +2,7 @@ package io.coordkit.internal.hook;
 
 import io.coordkit.StepHook;
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.framework.TransactionScope;
 import io.coordkit.internal.logging.StackTraces;
 import io.coordkit.outbox.Message;
 import io.coordkit.txn.TxnException;
@@ -52,6 +53,16 @@ public final class HookRunner {
      * @throws TxnException if the hook has not run the work
      */
     public <T, E extends Exception> T run(String name, String id, Supplier<?> input, WorkGate.Work<T, E> work)
+            throws E {
+        TransactionScope scope = TransactionScope.ofRetriedCode();
+        try {
+            return inHook(name, id, input, work);
+        } finally {
+            scope.end();
+        }
+    }
+
+    private <T, E extends Exception> T inHook(String name, String id, Supplier<?> input, WorkGate.Work<T, E> work)
             throws E {
         Optional<StepHook> found = hook.get();
         if (found.isEmpty()) {

@@ -243,6 +243,11 @@ public interface Dialect {
     /** The keyword of an insert that waits at most 1 s for a locked table, on databases whose backups lock tables. */
     String insertUnlessTableLocked();
 
+    /** Follows an insert if a duplicate key would end its transaction. The insert then writes no row instead. */
+    default String unlessDuplicate() {
+        return "";
+    }
+
     /**
      * Follows the condition of a query, which then ends only when the matching rows would survive a failover. Its result
      * has no meaning. Empty if the database never shows rows earlier.

@@ -383,6 +383,11 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
+    public String unlessDuplicate() {
+        return " ON CONFLICT DO NOTHING";
+    }
+
+    @Override
     public String skipLocked() {
         return " SKIP LOCKED";
     }

@@ -1,6 +1,7 @@
 package io.coordkit.txn.internal;
 
 import io.coordkit.internal.concurrent.Backoff;
+import io.coordkit.internal.framework.ThreadTransaction;
 import io.coordkit.txn.AlreadyCommittedException;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.OutcomeUnknownException;
@@ -17,6 +18,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -28,6 +30,7 @@ public final class SingleRuns {
     private static final Backoff POLLS = Backoff.forFailures(Duration.ofMillis(20), Duration.ofSeconds(1));
 
     private final Function<String, Optional<TxnStatus>> outcomes;
+    private final Predicate<String> isPending;
     private final LongSupplier nanos;
     private final ConcurrentMap<String, Turn> turns = new ConcurrentHashMap<>();
 
@@ -37,6 +40,9 @@ public final class SingleRuns {
         final CountDownLatch ended = new CountDownLatch(1);
         /** Null if the runner has failed without an outcome. */
         volatile @Nullable Outcome<?> outcome;
+
+        /** Whether the work has ended, and its commit waits for the runner's transaction. Only for the runner. */
+        boolean isPending;
     }
 
     /**
@@ -46,6 +52,12 @@ public final class SingleRuns {
      * @param nanos a monotonic clock
      */
     public SingleRuns(Function<String, Optional<TxnStatus>> outcomes, LongSupplier nanos) {
+        this(outcomes, _ -> false, nanos);
+    }
+
+    /** @param isPending whether the commit of a gid waits for the end of this thread's transaction */
+    public SingleRuns(Function<String, Optional<TxnStatus>> outcomes, Predicate<String> isPending, LongSupplier nanos) {
+        this.isPending = isPending;
         this.outcomes = outcomes;
         this.nanos = nanos;
     }
@@ -69,7 +81,7 @@ public final class SingleRuns {
         Turn mine = new Turn();
         while (true) {
             Turn other = turns.putIfAbsent(gid, mine);
-            if (other == null) {
+            if (other == null || (other.runner.equals(mine.runner) && other.isPending)) {
                 return take(mine, gid, end - nanos.getAsLong(), work);
             }
             if (other.runner.equals(mine.runner)) {
@@ -93,8 +105,22 @@ public final class SingleRuns {
             turn.outcome = decided;
             return decided;
         } finally {
-            turns.remove(gid);
+            end(turn, gid);
+        }
+    }
+
+    /** A commit that waits for the runner's transaction may still be rolled back. The others then read the log. */
+    private void end(Turn turn, String gid) {
+        Runnable end = () -> {
+            turns.remove(gid, turn);
             turn.ended.countDown();
+        };
+        turn.isPending = isPending.test(gid);
+        if (turn.isPending) {
+            turn.outcome = null;
+            ThreadTransaction.current().ifPresentOrElse(caller -> caller.afterEnd(end), end);
+        } else {
+            end.run();
         }
     }
 

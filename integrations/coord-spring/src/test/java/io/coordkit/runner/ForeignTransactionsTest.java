@@ -144,7 +144,7 @@ class ForeignTransactionsTest {
     }
 
     @Test
-    void jtaTransactionOfSpring_isSuspendedOrRefused(@TempDir Path folder) throws Exception {
+    void jtaTransactionOfSpring_isJoinedOrRefused(@TempDir Path folder) throws Exception {
         System.setProperty("com.atomikos.icatch.log_base_dir", folder.toString());
         System.setProperty("com.atomikos.icatch.tm_unique_name", "shop");
         PGXADataSource database = new PGXADataSource();
@@ -170,9 +170,6 @@ class ForeignTransactionsTest {
                 caller.executeWithoutResult(status -> {
                     jdbc.update(insert, "before " + end);
                     Inbox.Action writes = connection -> {
-                        assertThat(catchThrowable(() ->
-                                        assertThat(atomikos.getTransaction()).isNull()))
-                                .isNull();
                         jdbc.update(insert, "order " + end);
                     };
                     assertThat(order(context.getBean(Tcc.class), end, writes)).isNull();
@@ -183,8 +180,7 @@ class ForeignTransactionsTest {
                 });
             }
 
-            assertThat(changed(jdbc))
-                    .containsExactlyInAnyOrder("before commit", "order commit", "after commit", "order rollback");
+            assertThat(changed(jdbc)).containsExactlyInAnyOrder("before commit", "order commit", "after commit");
 
             jdbc.update("DELETE FROM account");
             refusesJtaInsideWork(
@@ -243,13 +239,14 @@ class ForeignTransactionsTest {
         Inbox inbox = outbox.inbox("orders");
         Inbox.Action work = connection -> jdbc.update("INSERT INTO account VALUES ('once', 1)");
         caller.executeWithoutResult(status -> {
-            assertThat(catchThrowable(() -> inbox.once("order-1", work))).hasMessageContaining("call outside");
+            assertThat(catchThrowable(() -> inbox.once("order-1", work))).isNull();
             assertThat(catchThrowable(() -> outbox.inTransaction(connection -> true)))
                     .hasMessageContaining("call outside");
-            jdbc.update("INSERT INTO account VALUES ('caller', 1)");
+            status.setRollbackOnly();
         });
+        assertThat(changed(jdbc)).isEmpty();
         assertThat(catchThrowable(() -> inbox.once("order-1", work))).isNull();
-        assertThat(changed(jdbc)).containsExactlyInAnyOrder("caller", "once");
+        assertThat(changed(jdbc)).containsExactly("once");
     }
 
     private static void refusesJtaAlsoOnAPoolOutsideOfJta(TransactionTemplate jta) {

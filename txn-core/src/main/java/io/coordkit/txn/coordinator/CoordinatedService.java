@@ -20,7 +20,8 @@ public abstract class CoordinatedService implements TxnService {
     private final CoordinatorEngine coordinator;
 
     @SuppressWarnings("this-escape") // nothing is called before runOnce
-    private final SingleRuns singleRuns = new SingleRuns(this::outcomeOfThisKind, System::nanoTime);
+    private final SingleRuns singleRuns =
+            new SingleRuns(this::outcomeOfThisKind, gid -> engine().waitsForThisThread(gid), System::nanoTime);
 
     /** Internal: the engine is closed together with this service. */
     protected CoordinatedService(CoordinatorEngine coordinator) {

@@ -2,6 +2,7 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.internal.framework.Frameworks;
 import io.coordkit.internal.framework.ThreadTransaction;
+import io.coordkit.internal.framework.TransactionScope;
 import io.coordkit.txn.LogUnavailableException;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.OutcomeUnknownException;
@@ -44,8 +45,9 @@ final class CallerRollbacks {
         caller().filter(open -> !open.isReadOnly()).ifPresentOrElse(open -> open.afterEnd(wait), wait);
     }
 
+    /** Without a framework, a step decides for itself what an abort means. */
     private static Optional<ThreadTransaction> caller() {
-        return Frameworks.transaction();
+        return TransactionScope.isRetried() ? Frameworks.transaction() : ThreadTransaction.current();
     }
 
     <T> Outcome<T> aroundRun(String gid, Call<T> call) throws InterruptedException {

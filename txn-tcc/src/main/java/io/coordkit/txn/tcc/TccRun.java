@@ -2,6 +2,8 @@ package io.coordkit.txn.tcc;
 
 import static java.util.Objects.requireNonNull;
 
+import io.coordkit.internal.framework.ThreadTransaction;
+import io.coordkit.internal.framework.TransactionScope;
 import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Tcc.TccBody;
@@ -69,14 +71,23 @@ final class TccRun implements TccCall {
             throws InterruptedException {
         TccEnlistment outer = current.get();
         if (outer == null) {
-            DecisionWriter<T> writer = work == null ? coordinator.writerInLog() : coordinator.writerWith(work);
-            return callers.aroundRun(gid, () -> begin(body, writer, work != null, stored));
+            return callers.aroundRun(gid, () -> begin(body, writer(work), work != null, stored));
         }
         if (work != null) {
             throw new IllegalStateException("Transaction '" + gid + "' cannot commit with work of its own inside the"
                     + " body of '" + outer.gid() + "'. Run it after that transaction, or give the work to that one");
         }
         return new Outcome.Joined<>(outer.gid(), join(body, outer));
+    }
+
+    /** Code that Coordkit runs again after a failure needs a decision that outlasts its rollback. */
+    private <T> DecisionWriter<T> writer(@Nullable LocalWork<T> work) {
+        Optional<ThreadTransaction> caller =
+                TransactionScope.isRetried() ? Optional.empty() : ThreadTransaction.writing();
+        if (caller.isPresent()) {
+            return coordinator.writerFor(caller.get(), gid, work);
+        }
+        return work == null ? coordinator.writerInLog() : coordinator.writerWith(work);
     }
 
     private <T> T join(TccBody<T> body, TccEnlistment outer) {

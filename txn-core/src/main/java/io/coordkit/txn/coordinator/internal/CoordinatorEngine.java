@@ -1,6 +1,7 @@
 package io.coordkit.txn.coordinator.internal;
 
 import io.coordkit.internal.concurrent.Uninterruptibly;
+import io.coordkit.internal.framework.ThreadTransaction;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.txn.AbortCause;
 import io.coordkit.txn.AbortCode;
@@ -11,6 +12,7 @@ import io.coordkit.txn.TxnAdmin;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.core.internal.InquiryAnswers;
 import io.coordkit.txn.core.internal.participant.UndoableStep;
+import io.coordkit.txn.core.internal.sql.LogOfCaller;
 import io.coordkit.txn.core.internal.sql.SqlLogAccess;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.internal.TxnNames;
@@ -27,6 +29,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -135,6 +138,29 @@ public final class CoordinatorEngine implements AutoCloseable {
      */
     public <T> DecisionWriter<T> writerWith(LocalWork<T> work) {
         return DecisionWriter.with(work, runtime);
+    }
+
+    /**
+     * Returns a writer for one run, whose commit joins the caller's transaction; see {@link JoinedCommit}.
+     *
+     * @param work null for a run without local work
+     * @throws IllegalStateException if the log is not in the database of that transaction
+     */
+    public <T> DecisionWriter<T> writerFor(ThreadTransaction caller, String gid, @Nullable LocalWork<T> work) {
+        LogOfCaller table = Optional.of(runtime.log().access())
+                .flatMap(access -> access instanceof SqlLogAccess sql ? LogOfCaller.in(caller, sql) : Optional.empty())
+                .orElseThrow(
+                        () -> new IllegalStateException("Transaction '" + gid + "' was not run. It must commit with"
+                                + " the transaction around it, but the log is not in that transaction's database. Keep the log"
+                                + " there, as with coordkit.tcc.log=app:database. Or call run outside of the transaction, for"
+                                + " example in a method with propagation NOT_SUPPORTED. If the transaction only reads, mark it"
+                                + " as readOnly"));
+        return new JoinedCommit<>(transactions, runtime, caller, table, work);
+    }
+
+    /** Whether the commit of this gid waits for the end of a transaction of this thread. */
+    public boolean waitsForThisThread(String gid) {
+        return transactions.openDecisions().isOfThisThread(gid);
     }
 
     /**

@@ -1,5 +1,6 @@
 package io.coordkit.txn.coordinator.internal;
 
+import io.coordkit.internal.framework.Frameworks;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Throttle;
 import io.coordkit.txn.Outcome;
@@ -30,11 +31,19 @@ final class Phase2Wait {
     private final TxnStart began;
     private final CoordinatorRuntime runtime;
     private final CompletableFuture<Boolean> closing = new CompletableFuture<>();
+    private boolean isUncommitted;
 
     Phase2Wait(String gid, TxnStart began, CoordinatorRuntime runtime) {
         this.gid = gid;
         this.began = began;
         this.runtime = runtime;
+    }
+
+    /** For a run whose commit is in its caller's open transaction. Only that transaction sees the stored value. */
+    static Phase2Wait ofOwnCommit(String gid, TxnStart began, CoordinatorRuntime runtime) {
+        Phase2Wait wait = new Phase2Wait(gid, began, runtime);
+        wait.isUncommitted = true;
+        return wait;
     }
 
     /** Ends the waits whose length the caller has not chosen. */
@@ -113,7 +122,8 @@ final class Phase2Wait {
             if (!isFinished && !awaitFinishedInLog()) {
                 return withoutValue("not all its branches have committed yet", null);
             }
-            return new Outcome.Committed<>(gid, stored.call(), true);
+            // The caller's snapshot and caches may be older than the commit.
+            return new Outcome.Committed<>(gid, isUncommitted ? stored.call() : Frameworks.outside(stored), true);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             return withoutValue("this thread was interrupted", e);

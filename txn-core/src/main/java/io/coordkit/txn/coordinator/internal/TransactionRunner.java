@@ -19,6 +19,7 @@ import io.coordkit.txn.spi.TxnRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -36,6 +37,7 @@ final class TransactionRunner {
     private final StackTraces traces = new StackTraces();
     private final ManyBranches manyBranches = new ManyBranches();
     private final Throttle invisibleCommits = Throttle.forWarnings();
+    private final OpenDecisions openDecisions = new OpenDecisions();
     private final RecentAborts recentAborts;
 
     TransactionRunner(CoordinatorRuntime runtime) {
@@ -76,6 +78,16 @@ final class TransactionRunner {
 
     RecentAborts recentAborts() {
         return recentAborts;
+    }
+
+    OpenDecisions openDecisions() {
+        return openDecisions;
+    }
+
+    /** Zero after the deadline. */
+    Duration timeLeft(TxnStart began) {
+        Duration left = began.terms().timeout().minus(runtime.since(began.nanos()));
+        return left.isNegative() ? Duration.ZERO : left;
     }
 
     /**
@@ -153,18 +165,20 @@ final class TransactionRunner {
             DecisionWriter<T> writer,
             TxnStart began,
             Phase2Wait wait) {
+        if (writer instanceof JoinedCommit<T> joined && proposal.decision().isCommit()) {
+            return joined.commit(
+                    proposal,
+                    facts,
+                    value,
+                    began,
+                    entry -> decide(proposal, tried, facts, value, (_, _, _, _, _) -> entry.get(), began, wait));
+        }
         String gid = proposal.gid();
-        Duration left = began.terms().timeout().minus(runtime.since(began.nanos()));
         LockedLogRollback ifLocked = new LockedLogRollback(
                 proposal, runtime, own -> phases.rollBackUndecided(proposal, own, facts.traceparent()));
         TxnRecord entry;
         try {
-            entry = writer.decide(
-                    proposal,
-                    facts,
-                    value.ofBody(),
-                    left.isNegative() ? Duration.ZERO : left,
-                    ifLocked::decisionFailed);
+            entry = writer.decide(proposal, facts, value.ofBody(), timeLeft(began), ifLocked::decisionFailed);
         } catch (WorkFailedException e) {
             log.warn("Transaction {} is aborted, because its local work failed: {}", gid, String.valueOf(e.getCause()));
             TxnProposal abort = proposal.aborting(FailedWork.reason(e));
@@ -176,18 +190,7 @@ final class TransactionRunner {
             }
             throw FailedWork.thrown(e);
         } catch (RuntimeException e) {
-            // The decision may still have been written. Only the log knows.
-            log.warn(
-                    "Transaction {}: it is unknown whether the log has stored the decision '{}'. The log is asked"
-                            + " until it answers. Cause: {}",
-                    gid,
-                    proposal.decision(),
-                    FailureText.of(e),
-                    traces.ifDue(e));
-            unknown.resolve(
-                    proposal.aborting("the transaction log did not answer in time"),
-                    ifLocked::abortFailed,
-                    resolved -> phases.start(resolved, facts.traceparent(), proposal, runtime.nanoTime()));
+            resolveLater(proposal, facts, e, ifLocked::abortFailed);
             return new Outcome.Unknown<>(gid, e);
         }
         if (isWritten(proposal, entry)) {
@@ -200,6 +203,21 @@ final class TransactionRunner {
         return isProvablyWritten(proposal, entry)
                 ? new Outcome.Committed<>(gid, value.ofBody())
                 : answerFrom(entry, proposal, tried, value, wait);
+    }
+
+    /** The decision may still have been written. Only the log knows. */
+    void resolveLater(TxnProposal proposal, TxnFacts facts, RuntimeException failure, Consumer<Throwable> abortFailed) {
+        log.warn(
+                "Transaction {}: it is unknown whether the log has stored the decision '{}'. The log is asked"
+                        + " until it answers. Cause: {}",
+                proposal.gid(),
+                proposal.decision(),
+                FailureText.of(failure),
+                traces.ifDue(failure));
+        unknown.resolve(
+                proposal.aborting("the transaction log did not answer in time"),
+                abortFailed,
+                resolved -> phases.start(resolved, facts.traceparent(), proposal, runtime.nanoTime()));
     }
 
     /** Returns the outcome of a run that has found this commit in the log. */
@@ -239,6 +257,14 @@ final class TransactionRunner {
         } else if (!chosen.isZero()) {
             wait.forAllBranches(phase.end(), chosen);
         }
+    }
+
+    /** The caller's transaction may have outlasted the timeout, so the wait gets that time again. */
+    void carryOutAfterCaller(TxnRecord entry, TxnProposal proposal, TxnFacts facts, TxnStart began) {
+        TxnTerms terms = began.terms().withDefaultWait(Runnable::run);
+        Phase2Wait wait =
+                new Phase2Wait(entry.gid(), new TxnStart(terms, runtime.nanoTime(), began.deadline()), runtime);
+        carryOut(entry, proposal, facts, new TxnStart(terms, began.nanos(), began.deadline()), wait);
     }
 
     private static boolean hasAll(TxnRecord entry, List<TxnBranch> branches) {

@@ -105,15 +105,20 @@ public final class CallerTransactions {
      */
     public <T> T join(Connection connection, String call, UserCodeRunner.Work<T> work) throws SQLException {
         Optional<LocalTransaction> owner = requireOpen(connection, call);
-        return orRollbackOnly(connection, call, owner, () -> {
-            if (owner.isPresent()) {
-                return work.run(owner.get());
-            }
-            LocalTransaction local = new LocalTransaction(new Statements(connection, dialect), call);
-            T result = work.run(local);
-            local.beforeCommit();
-            return result;
-        });
+        TransactionScope scope = TransactionScope.ofRetriedCode();
+        try {
+            return orRollbackOnly(connection, call, owner, () -> {
+                if (owner.isPresent()) {
+                    return work.run(owner.get());
+                }
+                LocalTransaction local = new LocalTransaction(new Statements(connection, dialect), call);
+                T result = work.run(local);
+                local.beforeCommit();
+                return result;
+            });
+        } finally {
+            scope.end();
+        }
     }
 
     private Optional<LocalTransaction> requireOpen(Connection connection, String call) throws SQLException {

@@ -61,7 +61,7 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     @SuppressWarnings("NullAway") // The result is null only if the work has returned null.
     T run() throws SQLException {
         WorkGate.requireNotExpired();
-        TransactionScope own = TransactionScope.ofCoordkit(); // a manager may borrow the connection
+        TransactionScope own = TransactionScope.ofRunner(!work.isOfCaller()); // a manager may borrow the connection
         try {
             runner.framework.run(runner.client.source(), this);
             if (caller != null && !attempts.isEmpty() && local().end().isCommitted()) {

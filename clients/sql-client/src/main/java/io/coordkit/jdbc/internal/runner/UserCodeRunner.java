@@ -69,6 +69,11 @@ public final class UserCodeRunner {
             return Optional.empty();
         }
 
+        /** Whether this is the caller's own transaction, which no redelivery or recovery runs again after a failure. */
+        default boolean isOfCaller() {
+            return false;
+        }
+
         /** Returns a setting that applies until the transaction has ended. */
         default StatementSetting setting() {
             return StatementSetting.NONE;

@@ -68,7 +68,7 @@ record CallerRollback(
     private static @Nullable TransactionStatus ofAnnotatedMethod() {
         try {
             TransactionStatus status = TransactionAspectSupport.currentTransactionStatus();
-            return SpringFramework.HAS_JDBC && Jdbc.isSuspended(status) ? null : status;
+            return !status.hasTransaction() || (SpringFramework.HAS_JDBC && Jdbc.isSuspended(status)) ? null : status;
         } catch (NoTransactionException e) {
             return null;
         }

@@ -38,6 +38,7 @@ final class OuterTransactions implements AutoCloseable {
     private final @Nullable Integer isolation = TransactionSynchronizationManager.getCurrentTransactionIsolationLevel();
     private final Map<Object, Object> resources = new HashMap<>();
     private final BoundResources hidden = new BoundResources();
+    private Collection<Object> bound = List.of();
 
     /** Of the component that begins the new transaction. */
     final boolean isOfStarter;
@@ -73,16 +74,27 @@ final class OuterTransactions implements AutoCloseable {
     }
 
     /** Suspends the transactions, and hides all resources, so that the thread looks like a new one to Spring. */
-    static ApplicationFramework.Suspension suspendAll(DataSource source, Optional<ManagedTransactions> manager) {
+    static OuterTransactions hideAll() {
         OuterTransactions outer = new OuterTransactions(false);
         outer.suspend();
-        Collection<Object> bound;
-        List<CallerEntities> entities;
         try {
             if (HAS_JTA) {
                 JtaTransactions.suspend(outer.hidden);
             }
-            bound = outer.hidden.hideAll();
+            outer.bound = outer.hidden.hideAll();
+            return outer;
+        } catch (RuntimeException | LinkageError e) {
+            outer.close();
+            throw e;
+        }
+    }
+
+    /** As {@link #hideAll}, for local work. */
+    static ApplicationFramework.Suspension suspendAll(DataSource source, Optional<ManagedTransactions> manager) {
+        OuterTransactions outer = hideAll();
+        Collection<Object> bound = outer.bound;
+        List<CallerEntities> entities;
+        try {
             entities = HAS_HIBERNATE ? CallerEntities.watch(bound) : List.of();
         } catch (RuntimeException | LinkageError e) {
             outer.close();

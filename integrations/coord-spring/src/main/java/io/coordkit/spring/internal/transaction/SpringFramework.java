@@ -75,6 +75,11 @@ public class SpringFramework implements ApplicationFramework {
     }
 
     @Override
+    public Runnable hideTransaction() {
+        return HAS_JDBC && transaction().isPresent() ? OuterTransactions.hideAll()::close : () -> {};
+    }
+
+    @Override
     public Suspension suspend(DataSource source) {
         return HAS_JDBC
                 ? OuterTransactions.suspendAll(source, managerOf(source))

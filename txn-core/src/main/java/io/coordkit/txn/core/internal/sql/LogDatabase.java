@@ -45,6 +45,7 @@ public final class LogDatabase {
             after(each -> each.isContention() || each == SqlFailureKind.DUPLICATE_KEY);
     private static final SqlRetryPolicy UNLESS_LOCKED = after(SqlFailureKind.DUPLICATE_KEY::equals);
 
+    private final SqlClient client;
     private final SqlExecutor statements;
     private final UserCodeRunner work;
     private final boolean acceptsCallers;
@@ -55,9 +56,18 @@ public final class LogDatabase {
     private final Set<String> coordinators = new HashSet<>();
 
     public LogDatabase(SqlClient client, boolean acceptsCallers) {
+        this.client = client;
         this.acceptsCallers = acceptsCallers;
         this.statements = client.sqlExecutor(ConnectionUse.STATEMENTS, StatementTimeouts.MINUTE);
         this.work = new UserCodeRunner(client, ApplicationFramework.onClassPath());
+    }
+
+    SqlClient client() {
+        return client;
+    }
+
+    UserCodeRunner runner() {
+        return work;
     }
 
     private static SqlRetryPolicy after(Predicate<SqlFailureKind> failures) {

@@ -48,6 +48,7 @@ public final class LogTable {
     private final String insert;
     private final String insertAfterWork;
     private final String insertInBranch;
+    private final String insertForCaller;
 
     /**
      * Prepares the statements.
@@ -63,8 +64,10 @@ public final class LogTable {
         this.hasFacts = hasFacts;
         this.hasValue = hasValue;
         now = dialect.nowMillis();
-        insert = insertAt(now);
-        insertAfterWork = insertAt(dialect.nowMillisAfterWork());
+        insert = insertInto() + unlessLate(now);
+        insertAfterWork = insertInto() + unlessLate(dialect.nowMillisAfterWork());
+        // Nothing is prepared, so this may wait for a dump like the caller's own writes.
+        insertForCaller = "INSERT" + into() + unlessLate(dialect.nowMillisAfterWork()) + dialect.unlessDuplicate();
         insertInBranch = dialect.identityExpression()
                 .map(identity -> insertAfterWork + " AND ? = " + identity)
                 .orElse(insertInto() + " VALUES (" + row(nowIfInTime()) + ")");
@@ -75,13 +78,17 @@ public final class LogTable {
         return "(SELECT " + now + " FROM (SELECT 1 AS n UNION ALL SELECT 2) too_late WHERE n = 1 OR ? <= " + now + ")";
     }
 
-    private String insertAt(String time) {
-        return insertInto() + " SELECT " + row(time) + " FROM (SELECT 1 AS n) one_row WHERE ? > " + time;
+    private String unlessLate(String time) {
+        return " SELECT " + row(time) + " FROM (SELECT 1 AS n) one_row WHERE ? > " + time;
     }
 
     /** A dump may lock this table, and then wait for a prepared branch, which waits for its decision. */
     private String insertInto() {
-        return dialect.insertUnlessTableLocked() + " INTO " + table
+        return dialect.insertUnlessTableLocked() + into();
+    }
+
+    private String into() {
+        return " INTO " + table
                 + " (decided_ms, gid, format, state, epoch, coordinator, reason, deadline_ms,"
                 + " attention, note, branches" + (hasFacts ? ", " + LogRow.FACTS : "")
                 + (hasValue ? ", " + LogRow.VALUE : "") + ")";
@@ -156,9 +163,12 @@ public final class LogTable {
                 throw e;
             }
             // A locking read: the existing row may be newer than the snapshot of a plain read.
-            return session.first(LogRow::record, select(LogRow.RECORD) + " FOR UPDATE", proposal.gid())
-                    .orElseThrow(() -> e);
+            return lock(session, proposal.gid()).orElseThrow(() -> e);
         }
+    }
+
+    Optional<TxnRecord> lock(Statements sql, String gid) throws SQLException {
+        return sql.first(LogRow::record, select(LogRow.RECORD) + " FOR UPDATE", gid);
     }
 
     /** Writes a text. */
@@ -205,6 +215,18 @@ public final class LogTable {
     /** Inserts a commit as the last statement of {@link LocalWorkAttempt}. Returns false after its deadline. */
     boolean insertAfterWork(Statements sql, TxnRecord commit, TxnFacts facts) throws SQLException {
         return sql.sendingFirst(role, () -> insert(sql, commit, facts, insertAfterWork));
+    }
+
+    /** Inserts a commit in the caller's transaction. Returns false after its deadline, or if the gid is decided. */
+    boolean insertForCaller(Statements sql, TxnRecord commit, TxnFacts facts) throws SQLException {
+        try {
+            return insert(sql, commit, facts, insertForCaller);
+        } catch (SQLException e) {
+            if (SqlFailureKind.of(e) != SqlFailureKind.DUPLICATE_KEY) {
+                throw e;
+            }
+            return false;
+        }
     }
 
     /**
