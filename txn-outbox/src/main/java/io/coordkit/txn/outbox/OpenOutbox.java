@@ -13,6 +13,8 @@ import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.claims.ServiceClaims;
 import io.coordkit.jdbc.internal.notify.Hint;
 import io.coordkit.jdbc.internal.notify.Hints;
+import io.coordkit.jdbc.internal.runner.LocalTransaction;
+import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.outbox.Destination;
 import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.MessageWriter;
@@ -188,9 +190,17 @@ final class OpenOutbox implements Outbox, ApplicationInbox, WorkGate.Owner, Heal
     public <T extends @Nullable Object> T inTransaction(Work<T> work) throws SQLException {
         requireOpen();
         transactions.callers().requireNoJoinedBody("outbox.inTransaction", "Call send without it");
-        return transactions.run("outbox.inTransaction", local -> {
-            local.allowImplicitCommits();
-            return work.run(local.connection());
+        return transactions.run("outbox.inTransaction", new UserCodeRunner.Work<T>() {
+            @Override
+            public T run(LocalTransaction local) throws SQLException {
+                local.allowImplicitCommits();
+                return work.run(local.connection());
+            }
+
+            @Override
+            public boolean isOfCaller() {
+                return true;
+            }
         });
     }
 

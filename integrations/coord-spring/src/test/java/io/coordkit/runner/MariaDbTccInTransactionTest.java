@@ -1,0 +1,20 @@
+package io.coordkit.runner;
+
+import io.coordkit.testkit.TestSize;
+import io.coordkit.testkit.server.Servers;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+
+@Tag("extended")
+@Tag("one-boot")
+class MariaDbTccInTransactionTest extends TccInTransactionContract {
+    @Override
+    String createDatabase(String name) {
+        return Servers.shared().mariaDb().createDatabase(name);
+    }
+
+    @Override
+    Stream<Stack> killed() {
+        return TestSize.isFull() ? stacks() : Stream.of(Stack.JPA);
+    }
+}
