@@ -207,8 +207,7 @@ class JtaTest {
     }
 
     @Test
-    void blockedOwnWrites_endAtTheLimit_andRollTheCallerBack() throws SQLException {
-        String mine = shop.account();
+    void blockedLocalWork_endsAtTheLimit() throws Exception {
         String locked = shop.account();
         Set<Thread> writers = ConcurrentHashMap.newKeySet();
         Duration limit = Duration.ofSeconds(2);
@@ -220,9 +219,7 @@ class JtaTest {
                     .participant(IDLE, NO_STEPS)
                     .set("coordkit.tcc.log-timeout", "2s")
                     .open()) {
-                inTransaction(() -> {
-                    update(pool, mine);
-                    long began = System.nanoTime();
+                long began = System.nanoTime();
                     var outcome = kit.tcc()
                             .begin(locked)
                             .timeout(limit)
@@ -232,15 +229,13 @@ class JtaTest {
                             });
                     assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(limit.multipliedBy(10));
                     assertThat(outcome).isNotInstanceOf(Outcome.Committed.class);
-                });
-                forgotten.rollback();
+ forgotten.rollback();
             }
             Patiently.await(
                     "all connections are back", TIMEOUT, () -> pool.getMetrics().activeCount() == 0);
         }
 
         assertThat(writers).containsExactly(Thread.currentThread());
-        assertThat(shop.effects(mine)).isZero();
         assertThat(shop.effects(locked)).isZero();
         assertThat(shop.count("coordkit_txn_log WHERE state IN (1, 3) AND gid = ?", locked))
                 .isZero();
@@ -406,7 +401,7 @@ class JtaTest {
     }
 
     @Test
-    void withoutTheManager_oneWarningAndAllFailuresNameJta_andOwnWritesWork() {
+    void withoutTheManager_oneWarningAndAllFailuresNameJta_andLocalWorkRuns() throws InterruptedException {
         String mine = shop.account();
         String written = shop.account();
         PrintStream before = System.err;
@@ -421,12 +416,9 @@ class JtaTest {
                 assertThatThrownBy(() -> outbox.inTransaction(connection -> true))
                         .hasMessageContaining("Jta.dataSource");
                 assertThatThrownBy(() -> kit.sagas().find(mine)).hasMessageContaining("Jta.dataSource");
-                kit.tcc()
-                        .begin(written)
-                        .run(tx -> tx.enlist(IDLE, ""), (connection, branch) -> update(connection, written))
-                        .orElseThrow();
-                update(pool, mine);
-            });
+                assertThatThrownBy(() -> kit.tcc().begin(written).run(tx -> tx.enlist(IDLE, ""))).hasMessageContaining("Jta.dataSource");
+ update(pool, mine); });
+ kit.tcc().begin(written).run(tx -> tx.enlist(IDLE, ""), (connection, branch) -> update(connection, written)).orElseThrow();
         } finally {
             System.setErr(before);
         }

@@ -20,8 +20,8 @@
  *   <li>Without a transaction manager for the pool, only JDBC access through that pool joins, and
  *       {@code @TransactionalEventListener} methods do not run.
  *   <li>With {@code JtaTransactionManager}, a {@code @Transactional} method that a step calls must be {@code readOnly},
- *       because others would commit separately. Inside that manager's transactions, {@code outbox.inTransaction}, and
- *       {@code inbox.once} without a connection, are rejected.
+ *       because others would commit separately. Inside that manager's transactions, {@code outbox.inTransaction} is
+ *       rejected. TCC, messages, sagas and {@code inbox.once} join them if Coordkit has the enlisting pool.
  *   <li>Inside {@code @DSTransactional}, {@code inbox.once} and {@code outbox.inTransaction} join that transaction. Let
  *       their exceptions propagate, so that it rolls back.
  * </ul>

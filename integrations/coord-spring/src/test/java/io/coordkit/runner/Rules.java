@@ -175,9 +175,15 @@ final class Rules {
         JdbcTemplate invoices = new JdbcTemplate(shop.otherDatabase);
         TransactionTemplate other = new TransactionTemplate(shop.otherManager);
         Runnable write = () -> invoices.update("INSERT INTO invoice VALUES (?)", cell.id());
+        boolean joinsCaller = cell.place() == Place.OWN_WRITES;
         other.executeWithoutResult(status -> {
-            cell.assertCommits(1, connection -> {});
-            if (cell.hasSpring()) {
+            if (joinsCaller) {
+                assertThat(cell.call(connection -> {})).hasMessageContaining("the log is not in that transaction's database");
+                cell.assertEffects(0);
+            } else {
+                cell.assertCommits(1, connection -> {});
+            }
+            if (cell.hasSpring() && !joinsCaller) {
                 cell.another()
                         .assertFails(
                                 "transaction manager", connection -> other.executeWithoutResult(same -> write.run()));
@@ -189,7 +195,7 @@ final class Rules {
         });
         assertThat(invoices.queryForList("SELECT id FROM invoice WHERE id = ?", cell.id()))
                 .isEmpty();
-        if (shop.stack.hasJta() && cell.place() != Place.ONCE) { // once joins
+        if (shop.stack.hasJta() && cell.place() != Place.ONCE && !joinsCaller) { // once joins too
             Cell outer = cell.another();
             JtaApplication.inTransaction(() -> {
                 shop.entities().find(Account.class, outer.id()).effects++;
