@@ -26,18 +26,13 @@ package io.coordkit;
  * afterwards. The hook itself must remove all other values that it has set. See {@code docs/guides/tenants.md}. Must be
  * thread-safe.
  *
- * <p>Without a hook, Coordkit looks for signs of multi-tenancy before it runs local work on a reserved connection:
- * other schemas with tables, a routing data source, and triggers or policies that read a session variable. This check
- * misses a variable that only your own SQL reads, a trigger that its account cannot see, and a role that only limits
- * privileges.
- *
  * <h2>Code that runs without the tenant</h2>
  *
  * <ul>
  *   <li>The callbacks of a future that an {@code AsyncDestination} returns. The hook surrounds only the destination's
  *       {@code send}.
- *   <li>Local work that runs on a Coordkit thread instead of the caller's. An H2 database on disk causes this, so test
- *       tenants with in-memory H2.
+ *   <li>Local work that runs on a Coordkit thread instead of the caller's. An H2 database on disk causes this unless
+ *       you wrap the pool, so test Hibernate's tenants with in-memory H2.
  *   <li>Coordkit's own statements. If your {@code DataSource} chooses the tenant's database by an
  *       {@code InheritableThreadLocal}, these statements go to the tenant that was set when you opened the
  *       {@code Coordkit} instance. So open one instance for each tenant, while that tenant is set.

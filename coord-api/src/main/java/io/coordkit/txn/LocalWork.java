@@ -14,8 +14,11 @@ import java.sql.SQLException;
  * <p>If TCC {@linkplain Tcc.TccCall#run(Tcc.TccBody) joins the caller's transaction}, the work runs once, on that
  * transaction's connection, and the rest of this page does not apply. Otherwise it has a transaction of its own.
  *
- * <p>In some cases, the work runs on a thread of the coordinator instead, without the caller's tenant and user.
- * Examples are a log in the files of an embedded H2, and the setting {@code own-writes-as-caller=false}.
+ * <p>If you wrap your pool, the work gets only a connection that the wrapper has given to the caller's thread. If the pool
+ * gives none until the transaction's deadline, the transaction is aborted, and {@code run} throws a {@link TxnException}.
+ *
+ * <p>With the setting {@code own-writes-as-caller=false}, the work runs on a thread of the coordinator instead, without
+ * the caller's tenant and user.
  *
  * <p>A statement is cancelled if it takes one minute. If the log's data source has a timeout of its own, that timeout
  * applies instead. On MySQL, this is {@code socketTimeout} in the URL.
@@ -30,21 +33,19 @@ import java.sql.SQLException;
  * waits, such as an HTTP call. An interrupt of the caller can also give {@code Unknown}. The work and the decision
  * still commit atomically.
  *
- * <p>The work also runs on a coordinator's thread if the pool takes part in JTA without {@code Jta.dataSource}, or if
- * the log is your own {@code TransactionalLog}.
+ * <p>The work also runs on a coordinator's thread if the log is your own {@code TransactionalLog}, or if a pool without a
+ * wrapper leads to the files of an embedded H2, or takes part in JTA without {@code Jta.dataSource}.
  *
  * <h2>If a wrapper shares the caller's transaction</h2>
  *
- * <p>Coordkit can suspend only Spring and JTA transactions. With any other framework, write only through the connection
- * that this function gets.
+ * <p>Coordkit can suspend only JTA transactions, those of Spring, and in Spring those of {@code @DSTransactional}. With
+ * any other framework, write only through the connection that this function gets.
  *
- * <p>Some pool wrappers, such as dynamic-datasource with {@code @DSTransactional}, return the connection of the open
- * transaction every time. The caller's rollback could then erase the decision, so Coordkit borrows a second connection.
- * That one has no tenant. So the work is rejected if there is a sign of tenants: a hook, or another URL, schema or role
- * on the two connections.
+ * <p>Some pool wrappers return the connection of the open transaction every time. The caller's rollback could then erase
+ * the decision, so the work is rejected. Call {@code run} outside of that transaction.
  *
  * <p>If you wrap your pool, and use neither the Spring starter nor JTA, turn auto-commit on in the pool. Otherwise
- * every connection looks as if the caller had a transaction open on it.
+ * Coordkit borrows a second connection each time, to learn whether the wrapper shares the first.
  *
  * @param <T> what the transaction's body returned
  */

@@ -172,6 +172,9 @@ public interface ApplicationFramework {
         /** Runs the application's code, with Coordkit's statements around it. */
         void work() throws SQLException;
 
+        /** Adds a check to {@link #beforeCommit}. If it throws, nothing commits. */
+        void checkBeforeCommit(Runnable check);
+
         /** Makes Coordkit's last writes and checks, or leaves a write to the commit. Call this after all listeners and delayed writes. */
         void beforeCommit() throws SQLException;
 
@@ -238,16 +241,6 @@ public interface ApplicationFramework {
         /** Whether the framework manages the data source, so that only a wrapper can have another transaction there. */
         default boolean isComplete() {
             return false;
-        }
-
-        /** The connection of the suspended transaction on the data source. */
-        default Optional<Connection> connection() {
-            return Optional.empty();
-        }
-
-        /** Whether there is such a connection. Unlike {@link #connection}, this never borrows one. */
-        default boolean holdsConnection() {
-            return connection().isPresent();
         }
 
         /** Whether a session without a transaction may need a connection meanwhile, for example for a lazy relation. */

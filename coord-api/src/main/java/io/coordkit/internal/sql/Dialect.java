@@ -336,15 +336,6 @@ public interface Dialect {
     /** What the user must do if {@link #searchPath} is empty, in a sentence. */
     String noSchemaRemedy();
 
-    /** Whether the application has tables outside of this connection's first schema, as with a schema for each tenant. */
-    boolean hasOtherSchemas(Statements sql) throws SQLException;
-
-    /**
-     * Returns an SQL expression for each value of the session that a policy, trigger, routine or default may read, such as
-     * its tenant. The session's ID stands for an unknown value, because it is never equal on two connections.
-     */
-    List<String> sessionReads(Statements sql) throws SQLException;
-
     /** Each column's definition, such as {@code bigint NOT NULL}, by its name in lower case. Empty without a table. */
     Map<String, String> columns(Statements sql, QualifiedTable table) throws SQLException;
 

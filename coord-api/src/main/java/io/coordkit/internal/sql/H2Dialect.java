@@ -392,20 +392,6 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
-    public boolean hasOtherSchemas(Statements sql) throws SQLException {
-        return sql.one(
-                row -> row.getBoolean(1),
-                "SELECT EXISTS (SELECT 1 FROM INFORMATION_SCHEMA.TABLES WHERE TABLE_SCHEMA <> CURRENT_SCHEMA"
-                        + " AND UPPER(TABLE_SCHEMA) NOT IN ('INFORMATION_SCHEMA', 'PG_CATALOG')"
-                        + " AND UPPER(TABLE_NAME) NOT LIKE 'COORDKIT%')");
-    }
-
-    @Override
-    public List<String> sessionReads(Statements sql) throws SQLException {
-        return sql.list(row -> "SESSION_ID()", "SELECT DISTINCT 1 FROM INFORMATION_SCHEMA.TRIGGERS");
-    }
-
-    @Override
     public List<String> searchPath(Statements sql) throws SQLException {
         return sql.list(row -> row.getString(1), "SELECT CURRENT_SCHEMA");
     }

@@ -18,7 +18,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
@@ -53,7 +52,6 @@ enum MySqlDialect implements Dialect {
     private static final int SYNC_ALL = 7;
 
     private static final String OF_TABLE = " WHERE table_schema = ? AND table_name IN (?, ?)";
-    private static final Pattern VARIABLE = Pattern.compile("@([\\w.$]*)");
     private static final int NO_SUCH_SAVEPOINT = 1305;
     private static final SqlSyntax SYNTAX = syntaxWith(true, true);
     /** Source: "Statements That Cause an Implicit Commit" in the manuals of MySQL and MariaDB. */
@@ -600,31 +598,6 @@ enum MySqlDialect implements Dialect {
     @Override
     public String quote(String name) {
         return '`' + name.replace("`", "``") + '`';
-    }
-
-    @Override
-    public boolean hasOtherSchemas(Statements sql) throws SQLException {
-        return sql.one(
-                row -> row.getBoolean(1),
-                "SELECT EXISTS (SELECT 1 FROM information_schema.tables WHERE NOT table_schema <=> DATABASE()"
-                        + " AND table_schema NOT IN ('information_schema', 'mysql', 'performance_schema', 'sys')"
-                        + " AND table_name NOT LIKE 'coordkit%')");
-    }
-
-    @Override
-    public List<String> sessionReads(Statements sql) throws SQLException {
-        List<String> definitions = sql.list(
-                row -> Objects.requireNonNullElse(row.getString(1), "@"), // the code is hidden from this user
-                "SELECT action_statement FROM information_schema.triggers WHERE trigger_schema = DATABASE()"
-                        + " AND action_statement LIKE '%@%'"
-                        + " UNION ALL SELECT routine_definition FROM information_schema.routines"
-                        + " WHERE routine_schema = DATABASE() AND COALESCE(routine_definition, '@') LIKE '%@%'");
-        Stream<String> read = definitions.stream()
-                .flatMap(code -> VARIABLE.matcher(code).results())
-                .map(found -> found.group(1).isEmpty() ? "CONNECTION_ID()" : found.group());
-        return Stream.concat(read, MySqlUserVariables.forHiddenTriggers(sql).stream())
-                .distinct()
-                .toList();
     }
 
     /** Without the cast, MySQL cuts the name to 34 characters in a cursor, as with {@code useCursorFetch}. */

@@ -557,30 +557,6 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
-    public boolean hasOtherSchemas(Statements sql) throws SQLException {
-        return sql.one(
-                row -> row.getBoolean(1),
-                "SELECT EXISTS (SELECT 1 FROM pg_tables WHERE schemaname IS DISTINCT FROM current_schema()"
-                        + " AND schemaname !~ '^(pg_|information_schema$)' AND tablename NOT LIKE 'coordkit%')");
-    }
-
-    @Override
-    public List<String> sessionReads(Statements sql) throws SQLException {
-        return sql.list(
-                row -> row.getString(1),
-                "SELECT DISTINCT CASE WHEN found[1] <> 'setting' THEN 'current_user'"
-                        + " WHEN found[2] IS NULL THEN 'pg_backend_pid()'"
-                        + " ELSE format('current_setting(%L, true)', found[2]) END FROM ("
-                        + "SELECT prosrc AS code FROM pg_proc WHERE oid >= 16384" // lower numbers are built in
-                        + " UNION ALL SELECT pg_get_functiondef(oid) FROM pg_proc WHERE oid >= 16384 AND prosrc = ''"
-                        + " UNION ALL SELECT pg_get_ruledef(oid) FROM pg_rewrite WHERE oid >= 16384"
-                        + " UNION ALL SELECT pg_get_expr(adbin, adrelid) FROM pg_attrdef"
-                        + " UNION ALL SELECT concat_ws(' ', 'current_user', qual, with_check) FROM pg_policies"
-                        + ") defined, regexp_matches(lower(code), ?, 'g') found",
-                "current_(setting|user|role)(?:\\s*\\(\\s*'([\\w.]+)'(?:::text)?\\s*[,)])?");
-    }
-
-    @Override
     public List<String> searchPath(Statements sql) throws SQLException {
         return sql.list(
                 row -> row.getString(1),

@@ -12,8 +12,8 @@
  *       is an ordinary failure. A listener that runs after the commit runs at most once, and not if the process dies.
  *   <li>If your code runs a TCC transaction that aborts, nothing commits. To record the abort, call {@code run} before
  *       your code's transaction begins.
- *   <li>Entities that you load through another {@code DataSource} bean are detached, so <b>their changes are not
- *       stored</b>. You may read through such a bean, but must not call a stored procedure that writes.
+ *   <li>You may read through another {@code DataSource} bean, but must not call a stored procedure that writes. If your
+ *       code changes a Hibernate entity that it has loaded there, nothing commits, because nothing would store it.
  *   <li>Joining the caller's read-write transaction on another database is rejected. Do not change that transaction's
  *       entities either, because Coordkit cannot detect it.
  *   <li>{@code @Async} on a step or a destination fails at startup.

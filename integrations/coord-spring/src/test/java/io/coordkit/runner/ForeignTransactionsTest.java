@@ -71,21 +71,15 @@ class ForeignTransactionsTest {
                 assertThat(order(tcc, plain, connection -> jdbc.update(Shop.update(plain))))
                         .isNull();
                 failure = order(tcc, managed, connection -> shop.change(connection, managed));
+                jdbc.update(Shop.update(shop.account()));
             } finally {
                 LocalTxUtil.rollback(transaction);
             }
 
             assertThat(tcc.outcome(plain).map(status -> status.state().isCommit()))
                     .contains(true);
-            if (stack.hasOwnConnection()) { // the manager could only get the wrapper's connection
-                assertThat(failure).hasStackTraceContaining("Call run outside of that transaction");
-                assertThat(tcc.outcome(managed).map(status -> status.state().isCommit()))
-                        .contains(false);
-                assertThat(changed(shop.outside)).containsExactly(plain);
-            } else {
-                assertThat(failure).isNull();
-                assertThat(changed(shop.outside)).containsExactlyInAnyOrder(plain, managed);
-            }
+            assertThat(failure).isNull();
+            assertThat(changed(shop.outside)).containsExactlyInAnyOrder(plain, managed);
         }
     }
 

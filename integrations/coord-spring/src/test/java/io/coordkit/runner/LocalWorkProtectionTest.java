@@ -5,18 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 import static org.springframework.transaction.TransactionDefinition.PROPAGATION_REQUIRED;
 
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.core.read.ListAppender;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.jdbc.internal.search.CallerConnections;
 import io.coordkit.outbox.Inbox;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.CoordkitServers;
+import io.coordkit.txn.Codec;
 import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Tcc;
@@ -26,40 +23,32 @@ import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.nio.file.Path;
 import java.sql.Connection;
-import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.CyclicBarrier;
 import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import net.ttddyy.dsproxy.support.ProxyDataSourceBuilder;
-import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
-import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.core.RowCallbackHandler;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
-import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.jdbc.support.JdbcUtils;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
-import org.springframework.transaction.support.TransactionTemplate;
 
 /** Local work has the caller's thread and tenant, but not its transaction, and does not wait for ever. */
 @Tag("one-boot")
@@ -155,50 +144,6 @@ class LocalWorkProtectionTest {
         }
     }
 
-    /** Further callers wait in the pool, and would take any connection that Coordkit returns. */
-    @ParameterizedTest
-    @CsvSource({"PLAIN, POSTGRESQL", "JDBC, POSTGRESQL", "JDBC, MARIADB"})
-    void callersThatHoldAWrappedPool_doNotDeadlock(Stack stack, Server server) {
-        try (Shop shop = shop(stack, server, DelegatingDataSource::new, Map.of())) {
-            if (stack == Stack.JDBC && server == Server.POSTGRESQL) {
-                shop.outside.execute(NORTH); // only the caller's connection shows that this schema is not in use
-                shop.outside.execute("CREATE TABLE audit (clerk TEXT DEFAULT current_user);"
-                        + " CREATE POLICY own ON audit USING (clerk = current_setting('app.clerk'))");
-            } else if (stack == Stack.JDBC) {
-                shop.outside.execute("CREATE TRIGGER audit BEFORE INSERT ON sale FOR EACH ROW SET NEW.tenant = @clerk");
-            }
-            crowd(shop, sale -> {
-                if (stack == Stack.PLAIN) {
-                    new JdbcTemplate(shop.source).query("SELECT 1", (RowCallbackHandler) row -> sale.run());
-                } else {
-                    shop.template(PROPAGATION_REQUIRED).executeWithoutResult(status -> sale.run());
-                }
-            });
-        }
-    }
-
-    @Test
-    void callersThatHoldAPoolWithUnknownLoad_doNotDeadlock_andAreWarned() {
-        ListAppender<ILoggingEvent> logged = new ListAppender<>();
-        Logger log = (Logger) LoggerFactory.getLogger(CallerConnections.class);
-        logged.start();
-        log.addAppender(logged);
-        UnaryOperator<DataSource> opaque = pool -> new DelegatingDataSource(pool) {
-            @Override
-            public boolean isWrapperFor(Class<?> type) {
-                return false;
-            }
-        };
-        try (Shop shop = shop(Stack.PLAIN, Server.POSTGRESQL, opaque, Map.of("coordkit.pool-size", "20"))) {
-            crowd(
-                    shop,
-                    sale -> new JdbcTemplate(shop.source).query("SELECT 1", (RowCallbackHandler) row -> sale.run()));
-        } finally {
-            log.detachAppender(logged);
-        }
-        assertThat(logged.list).singleElement().asString().contains("define a StepHook");
-    }
-
     @Test
     void requestsWithOpenInView_doNotDeadlock_andKeepTheirTenant() {
         try (Shop shop = shop(Stack.JPA, Tenancy.preparing("SET search_path = %s, public"))) {
@@ -235,106 +180,75 @@ class LocalWorkProtectionTest {
         assertThat(sales(shop)).hasSize(2 * size);
     }
 
+    /** Nothing in the database shows that it has tenants, and there is no hook. */
     @ParameterizedTest
-    @CsvSource({"search_path, false", "search_path, true", "app.tenant, false", "app.tenant, true"})
-    void exhaustedPool_givesNoTenantAnUnpreparedConnection(String setting, boolean isInTransaction)
-            throws SQLException {
+    @CsvSource({
+        "OWN_WRITES, true, true",
+        "OWN_WRITES, false, true",
+        "OWN_WRITES, true, false",
+        "ONCE, true, true",
+        "IN_TRANSACTION, true, true"
+    })
+    void callersThatHoldAWrappedPool_doNotDeadlock_andKeepTheirTenants(
+            Place place, boolean autoCommit, boolean showsLoad) {
+        List<String> tenants = List.of("north", "east", "south", "west");
         try (HikariDataSource pool = new HikariDataSource()) {
-            pool.setJdbcUrl(Server.POSTGRESQL.create());
-            pool.setMaximumPoolSize(6);
-            DataSource source = Tenancy.preparing("SET " + setting + " = %s").apply(pool);
-            JdbcTemplate jdbc = new JdbcTemplate(source);
-            jdbc.execute(
-                    setting.equals("search_path")
-                            ? "CREATE TABLE sale (tenant TEXT); " + NORTH
-                            : "CREATE TABLE sale (tenant TEXT DEFAULT current_setting('app.tenant'))");
-            try (Tcc tcc = TccCoordinator.builder().log(SqlTxnLog.using(source)).open()) {
-                List<Connection> held = new ArrayList<>();
-                while (held.size() < (isInTransaction ? 3 : 4)) { // two are reserved
-                    held.add(pool.getConnection());
-                }
-                ThrowingCallable sale =
-                        () -> run(tcc, Shop.MAX_WAIT, connection -> jdbc.update("INSERT INTO sale VALUES (DEFAULT)"))
-                                .orElseThrow();
-                ThrowingCallable inTransaction = () -> new TransactionTemplate(new JdbcTransactionManager(source))
-                        .executeWithoutResult(
-                                status -> assertThat(catchThrowable(sale)).isNull());
-
-                assertThat(Tenancy.as("north", isInTransaction ? inTransaction : sale))
-                        .isNull();
-                assertThat(Thread.interrupted()).isFalse();
-                held.forEach(JdbcUtils::closeConnection);
-                assertThat(jdbc.queryForList("SELECT tenant FROM sale", String.class))
-                        .containsExactly("north");
-            }
-        }
-    }
-
-    /** Nothing in this database shows that it has tenants. */
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void applicationWithAHook_getsNoUnpreparedConnection(boolean autoCommit) throws SQLException {
-        try (HikariDataSource pool = new HikariDataSource()) {
-            pool.setJdbcUrl(Server.POSTGRESQL.create());
-            pool.setMaximumPoolSize(6);
+            pool.setJdbcUrl(Server.MARIADB.create());
+            pool.setMaximumPoolSize(tenants.size() + 2); // two are reserved
             pool.setAutoCommit(autoCommit);
-            DataSource source = Tenancy.preparing("SET app.tenant = %s").apply(pool);
-            try (Coordkit kit = Coordkit.on(source)
-                    .name("shop")
-                    .hook((call, work) -> work.run())
-                    .open()) {
-                Tcc tcc = kit.tcc();
-                List<Connection> held = new ArrayList<>();
-                while (autoCommit && held.size() < 4) { // two are reserved
-                    held.add(pool.getConnection());
+            DataSource source = new DelegatingDataSource(
+                    Tenancy.preparing("SET @tenant = '%s'").apply(pool)) {
+                @Override
+                public boolean isWrapperFor(Class<?> type) throws SQLException {
+                    return showsLoad && super.isWrapperFor(type);
                 }
-                CompletableFuture.delayedExecutor(LIMIT.toSeconds(), TimeUnit.SECONDS)
-                        .execute(() -> held.forEach(JdbcUtils::closeConnection));
-                List<String> tenants = new ArrayList<>();
-                Inbox.Action writes = connection ->
-                        tenants.add(Statements.on(connection).one(row -> row.getString(1), "SHOW app.tenant"));
-
-                Throwable failure = Tenancy.as(
-                        "north", () -> run(tcc, Shop.MAX_WAIT, writes).orElseThrow());
-
-                assertThat(tenants).isEqualTo(autoCommit ? List.of("north") : List.of());
-                if (autoCommit) {
-                    assertThat(failure).isNull();
-                } else {
-                    assertThat(failure).hasMessageContaining("auto-commit mode");
-                }
+            };
+            String part = place == Place.OWN_WRITES ? "coordkit.tcc.log" : "coordkit.outbox.database";
+            try (Coordkit kit =
+                    Coordkit.open(CoordkitConfig.fromMap(Map.of(part, "app:database", "coordkit.pool-size", "6"))
+                            .withClients(Map.of("database", source)))) {
+                CyclicBarrier allHold = new CyclicBarrier(tenants.size());
+                List<CompletableFuture<Boolean>> callers = tenants.stream()
+                        .map(tenant -> Cell.async(() -> {
+                            Tenancy.TENANT.set(tenant);
+                            try (Connection _ = source.getConnection()) {
+                                allHold.await();
+                                assertThat(tenantOfCode(kit, place)).isEqualTo(tenant);
+                            }
+                        }))
+                        .toList();
+                callers.forEach(CompletableFuture::join);
             }
         }
     }
 
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void signsOfTenants_areFoundOnMariaDbAndH2(boolean isH2) throws SQLException {
-        try (Connection connection = DriverManager.getConnection(isH2 ? "jdbc:h2:mem:" : Server.MARIADB.create())) {
-            Statements sql = Statements.on(connection);
-            assertThat(sql.dialect().sessionReads(sql)).isEmpty();
-            if (isH2) {
-                assertThat(sql.dialect().hasOtherSchemas(sql)).isFalse();
-                sql.execute("CREATE SCHEMA north; CREATE TABLE north.sale (id INT)");
-            } else {
-                sql.execute("CREATE TRIGGER audit BEFORE INSERT ON account FOR EACH ROW SET NEW.id = @clerk");
-                assertThat(sql.dialect().sessionReads(sql)).containsExactly("@clerk");
-                Server.MARIADB.create();
-            }
-            assertThat(sql.dialect().hasOtherSchemas(sql)).isTrue();
+    private static String tenantOfCode(Coordkit kit, Place place) throws SQLException, InterruptedException {
+        Outbox.Work<String> read =
+                connection -> Statements.on(connection).one(row -> row.getString(1), "SELECT @tenant");
+        if (place == Place.OWN_WRITES) {
+            CompletableFuture<String> seen = new CompletableFuture<>();
+            run(kit.tcc(), Shop.MAX_WAIT, connection -> seen.complete(read.run(connection)))
+                    .orElseThrow();
+            return seen.join();
         }
+        return place == Place.ONCE
+                ? kit.inbox("orders").once(UUID.randomUUID().toString(), Codec.text(), read)
+                : kit.outbox().inTransaction(read);
     }
 
     @Test
-    void valuesOfTheSession_areFoundInPoliciesAndFunctions() throws SQLException {
-        try (Connection connection = DriverManager.getConnection(Server.POSTGRESQL.create())) {
-            Statements sql = Statements.on(connection);
-            sql.execute("CREATE POLICY own ON account USING (id = current_setting('app.tenant', true))");
-            sql.execute("CREATE FUNCTION setting(name TEXT) RETURNS TEXT RETURN current_setting('app.' || name)");
-
-            assertThat(sql.dialect().sessionReads(sql))
-                    .containsExactlyInAnyOrder(
-                            "current_user", "current_setting('app.tenant', true)", "pg_backend_pid()");
+    void wrapperInFrontOfTheFilesOfH2_seesTheCallersTenant(@TempDir Path files) {
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setJdbcUrl("jdbc:h2:file:" + files.resolve("log") + ";WRITE_DELAY=0");
+            DataSource source = Tenancy.preparing("SET @tenant = '%s'").apply(pool);
+            try (Tcc tcc = TccCoordinator.builder().log(SqlTxnLog.using(source)).open()) {
+                Inbox.Action writes = connection -> assertThat(
+                                Statements.on(connection).<String>one(row -> row.getString(1), "SELECT @tenant"))
+                        .isEqualTo("north");
+                assertThat(Tenancy.as(
+                                "north", () -> run(tcc, Shop.MAX_WAIT, writes).orElseThrow()))
+                        .isNull();
+            }
         }
     }
 
@@ -353,14 +267,16 @@ class LocalWorkProtectionTest {
     }
 
     @Test
-    void transactionAwareSourceOfSpring_leavesTheCallersTransactionAlone() {
+    void transactionAwareSourceOfSpring_letsLocalWorkCommitWithItsCaller() {
         try (Shop shop = shop(Stack.JDBC, TransactionAwareDataSourceProxy::new)) {
+            Cell cell = new Cell(shop, Place.OWN_WRITES);
             shop.template(PROPAGATION_REQUIRED).executeWithoutResult(status -> {
                 new JdbcTemplate(shop.source).update("INSERT INTO sale VALUES ('caller')");
-                new Cell(shop, Place.OWN_WRITES).assertCommits(1, connection -> {});
+                assertThat(cell.call(connection -> {})).isNull();
                 assertThat(sales(shop)).as("before the caller's commit").isEmpty();
             });
             assertThat(sales(shop)).containsExactly("caller");
+            cell.assertEffects(1);
         }
     }
 
@@ -378,24 +294,14 @@ class LocalWorkProtectionTest {
         };
         try (Shop shop = shop(Stack.PLAIN, aware);
                 Connection caller = shop.pool.getConnection()) {
-            shop.outside.execute(NORTH);
             caller.setAutoCommit(false);
             transactions.put(Thread.currentThread(), caller);
             shop.execute(caller, "INSERT INTO sale VALUES ('caller')");
-            commitAndFail(shop);
-            shop.execute(caller, "SET LOCAL search_path = north");
             assertThatThrownBy(() -> sell(shop)).hasMessageContaining("may belong to an open transaction");
+            new Cell(shop, Place.ONCE).assertFails("may belong to an open transaction", connection -> {});
+            assertThat(sales(shop)).as("before the caller's commit").isEmpty();
             caller.commit();
             assertThat(sales(shop)).containsExactly("caller");
-
-            Outbox outbox = shop.kit.outbox();
-            outbox.inTransaction(outer -> {
-                new Cell(shop, Place.OWN_WRITES).assertCommits(1, connection -> outbox.send("mail", null, new byte[0]));
-                assertThat(shop.outside.queryForList("SELECT 1 FROM coordkit_outbox"))
-                        .as("before the caller's commit")
-                        .hasSize(1);
-                return true;
-            });
         }
     }
 
@@ -424,15 +330,6 @@ class LocalWorkProtectionTest {
         }
     }
 
-    private static void commitAndFail(Shop shop) {
-        Cell cell = new Cell(shop, Place.OWN_WRITES);
-        cell.assertCommits(1, connection -> {});
-        cell.another().assertFails("no paper", connection -> {
-            throw new SQLException("no paper");
-        });
-        assertThat(sales(shop)).as("before the caller's commit").isEmpty();
-    }
-
     @ParameterizedTest
     @CsvSource({"PLAIN, POSTGRESQL", "JPA_PREPARED, MARIADB"})
     void waitForARow_endsAtTheLimit_alsoOnTheServer(Stack stack, Server server) throws Exception {
@@ -453,19 +350,29 @@ class LocalWorkProtectionTest {
     }
 
     @Test
-    void waitForThePool_endsAtTheLimit() throws Exception {
+    void waitForThePool_abortsAtTheDeadline() throws Exception {
         try (HikariDataSource south = new HikariDataSource();
-                Shop shop = shop(
-                        Stack.PLAIN,
-                        Server.POSTGRESQL,
-                        pool -> Tenancy.router(pool, south),
-                        Map.of("coordkit.tcc.log-timeout", LIMIT.toSeconds() + "s"))) {
+                Shop shop = shop(Stack.PLAIN, pool -> Tenancy.router(pool, south))) {
             south.setJdbcUrl(shop.pool.getJdbcUrl());
             south.setMaximumPoolSize(1);
             Connection held = south.getConnection();
             try (held) {
-                assertThat(Tenancy.as("south", () -> assertEndsInTime(shop, connection -> {})))
-                        .isNull();
+                long began = System.nanoTime();
+                Throwable failure = Tenancy.as(
+                        "south",
+                        () -> shop.kit
+                                .tcc()
+                                .begin("order-1")
+                                .timeout(LIMIT)
+                                .run(tx -> "order", (connection, order) -> {}));
+
+                assertThat(failure).hasMessageContainingAll("gave it no connection", "enlarge the pool");
+                assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(LIMIT.multipliedBy(3));
+                assertThat(shop.kit
+                                .tcc()
+                                .outcome("order-1")
+                                .map(status -> status.state().isCommit()))
+                        .contains(false);
             }
         }
     }

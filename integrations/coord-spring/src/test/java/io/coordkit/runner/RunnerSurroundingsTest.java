@@ -111,9 +111,9 @@ class RunnerSurroundingsTest {
 
     @ParameterizedTest
     @EnumSource(names = {"JPA", "JPA_PREPARED"})
-    void callersThatHoldThePool_leaveTheSpareConnection(Stack stack) {
+    void callersThatHoldThePool_leaveTheSpareConnectionToSteps(Stack stack) {
         Shop shop = shop(stack, Server.POSTGRESQL);
-        Cell entity = new Cell(shop, Place.OWN_WRITES);
+        Cell entity = new Cell(shop, Place.TCC_STEP);
         CompletableFuture<Boolean> mayReturn = new CompletableFuture<>();
         CompletableFuture<Boolean> hasBegun = new CompletableFuture<>();
         CompletableFuture<?> withEntity;
@@ -130,12 +130,10 @@ class RunnerSurroundingsTest {
                     "an exhausted pool",
                     Shop.MAX_WAIT,
                     () -> shop.pool.getHikariPoolMXBean().getActiveConnections() == shop.pool.getMaximumPoolSize());
-            for (Place place : List.of(Place.TCC_STEP, Place.OWN_WRITES)) {
-                Cell cell = new Cell(shop, place);
-                shop.scripts.put(cell.id(), connection -> new JdbcTemplate(shop.pool).update(Shop.update(cell.id())));
-                assertThat(catchThrowable(() -> place.call(shop, cell.id()))).isNull();
-                cell.assertEffects(1);
-            }
+            Cell cell = entity.another();
+            shop.scripts.put(cell.id(), connection -> new JdbcTemplate(shop.pool).update(Shop.update(cell.id())));
+            assertThat(catchThrowable(() -> cell.place().call(shop, cell.id()))).isNull();
+            cell.assertEffects(1);
             shop.scripts.put(
                     entity.id(),
                     connection ->

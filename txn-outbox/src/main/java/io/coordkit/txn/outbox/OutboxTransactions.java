@@ -7,6 +7,7 @@ import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.jdbc.internal.runner.CallerTransactions;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
+import io.coordkit.jdbc.internal.search.CallerConnections;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.txn.TxnException;
 import java.sql.SQLException;
@@ -25,7 +26,19 @@ record OutboxTransactions(UserCodeRunner runner, CallerTransactions callers, Wor
     }
 
     <T extends @Nullable Object> T run(String name, UserCodeRunner.Work<T> work) throws SQLException {
-        return gate.enter().run(() -> REPEATS.run(attempt -> runner.run(name, work)));
+        return gate.enter().run(() -> REPEATS.run(attempt -> attempt(name, work)));
+    }
+
+    /** A wrapper of the pool may prepare the connection for this thread's tenant. */
+    private <T extends @Nullable Object> T attempt(String name, UserCodeRunner.Work<T> work) throws SQLException {
+        if (!runner.bypassesWrapper()) {
+            return runner.run(name, work);
+        }
+        try {
+            return CallerConnections.withoutDeadline(runner.executor(), caller -> runner.run(name, work, caller));
+        } catch (CallerConnections.WrongTables e) {
+            throw new IllegalStateException(name + " is rejected, because " + e.reason);
+        }
     }
 
     /** Without a connection as its argument, {@code send} wraps the conflict. Other exceptions of Coordkit are final. */

@@ -334,12 +334,9 @@ public final class ConnectionBorrower {
     }
 
     /** @param keeper gets a good connection of the pool, if it wants one */
-    void giveBack(
-            SqlSession session, RawConnection borrowed, SqlSession.Health health, @Nullable ReservedConnection keeper) {
+    void giveBack(RawConnection borrowed, SqlSession.Health health, @Nullable ReservedConnection keeper) {
         if (health != SqlSession.Health.GOOD) {
             drop(borrowed, health);
-        } else if (session.returnsToPool()) {
-            borrowed.discard();
         } else if (keeper != null && borrowed.reserved() == null) {
             keeper.offer(borrowed);
         } else {

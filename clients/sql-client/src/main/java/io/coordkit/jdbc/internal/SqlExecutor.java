@@ -13,6 +13,7 @@ import io.coordkit.jdbc.internal.choice.Facts;
 import io.coordkit.jdbc.internal.pool.ConnectionUse;
 import io.coordkit.jdbc.internal.pool.KnownPool;
 import io.coordkit.jdbc.internal.pool.PoolAccount;
+import io.coordkit.jdbc.internal.pool.RawConnection;
 import io.coordkit.jdbc.internal.pool.ReservedConnection;
 import io.coordkit.jdbc.internal.source.OwnSource;
 import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
@@ -269,6 +270,11 @@ public final class SqlExecutor {
         Reservation mine = reservation.get();
         return connections.source() instanceof OwnSource
                 || (mine != null && mine.reserved().hasConnection());
+    }
+
+    /** Gives the reserved connection to the pool, unless it is in use. Another one is reserved when the pool has one. */
+    public void returnReservedToPool() {
+        Optional.ofNullable(ownReserved()).map(ReservedConnection::take).ifPresent(RawConnection::discard);
     }
 
     /**

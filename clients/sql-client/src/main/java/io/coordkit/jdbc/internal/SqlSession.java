@@ -34,7 +34,6 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
     private boolean hasEnded;
     private boolean runsUserCode;
     private boolean isClosed;
-    private boolean returnsToPool;
     private @Nullable ConnectionBudget ofBackgroundReturn;
 
     /** What is known about the connection, from the best to the worst. */
@@ -193,15 +192,6 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
         keeper = reserved;
     }
 
-    /** Makes the connection go to its pool when the session ends, also if it is a reserved one. */
-    public void returnToPool() {
-        returnsToPool = true;
-    }
-
-    boolean returnsToPool() {
-        return returnsToPool;
-    }
-
     /**
      * Lets {@link #close} return before the connection is back, if that saves a round trip. No transaction may be open,
      * because switching auto-commit on would commit it later.
@@ -235,6 +225,6 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
                 notRestored(e);
             }
         }
-        owner.giveBack(this, borrowed, health, keeper);
+        owner.giveBack(borrowed, health, keeper);
     }
 }

@@ -34,30 +34,25 @@ class ConnectionChoiceTest {
             once       | wrapped | busy    | -                                | prepared
             once       | sharing | idle    | -                                | joined
             own writes | bare    | idle    | -                                | plain
-            own writes | bare    | blocked | hook, schemas                    | plain
+            own writes | bare    | blocked | hook                             | plain
             own writes | wrapped | idle    | -                                | prepared
-            own writes | wrapped | blocked | -                                | plain
-            own writes | wrapped | busy    | hook                             | prepared
-            own writes | wrapped | busy    | schemas                          | prepared
-            own writes | wrapped | blocked | in transaction, schemas          | plain
-            own writes | wrapped | busy    | in transaction, own schema       | prepared
+            own writes | wrapped | blocked | -                                | prepared
+            own writes | wrapped | blocked | hook                             | prepared
+            own writes | wrapped | crowded | -                                | none
             own writes | wrapped | idle    | no auto-commit, starter          | prepared
-            own writes | wrapped | idle    | no auto-commit                   | plain
-            own writes | wrapped | idle    | no auto-commit, own schema       | prepared
-            own writes | wrapped | idle    | no auto-commit, hook             | refused
-            own writes | sharing | idle    | starter                          | plain
-            own writes | sharing | idle    | starter, hook                    | refused
-            own writes | sharing | idle    | starter, own schema              | refused
+            own writes | wrapped | idle    | no auto-commit                   | prepared
+            own writes | wrapped | blocked | no auto-commit, hook             | prepared
+            own writes | sharing | idle    | -                                | refused
+            own writes | sharing | idle    | starter                          | refused
             step       | bare    | idle    | manager                          | of the manager
             step       | bare    | blocked | manager                          | plain
             step       | bare    | busy    | manager, entities                | of the manager
             step       | bare    | busy    | manager, hook                    | of the manager
             own writes | wrapped | idle    | starter, manager                 | of the manager
-            own writes | bare    | blocked | starter, manager                 | plain
-            own writes | bare    | busy    | starter, manager, schemas        | of the manager
-            own writes | bare    | busy    | starter, manager, hook           | of the manager
-            own writes | sharing | idle    | starter, manager                 | plain
-            own writes | sharing | idle    | starter, manager, entities       | refused
+            own writes | wrapped | blocked | starter, manager                 | of the manager
+            own writes | bare    | blocked | starter, manager                 | of the manager
+            own writes | bare    | crowded | starter, manager                 | none
+            own writes | sharing | idle    | starter, manager                 | refused
             """)
     void code_getsItsConnection(String code, String source, String pool, String facts, String connection)
             throws Exception {

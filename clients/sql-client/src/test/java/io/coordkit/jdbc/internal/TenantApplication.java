@@ -19,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
@@ -29,9 +30,9 @@ import org.jspecify.annotations.Nullable;
  * <ul>
  *   <li>The source is a {@code bare} pool, or {@code wrapped} to set the tenant, or also {@code sharing} the connection
  *       of its own open transaction.
- *   <li>The pool is {@code idle}, {@code busy} for two seconds, or {@code blocked} for good.
- *   <li>The database has further {@code schemas}, or the wrapper also sets the tenant's {@code own schema}.
- *   <li>The {@code starter} suspends all transactions of the framework. The caller may be {@code in transaction}.
+ *   <li>The pool is {@code idle}, {@code busy} for two seconds, or {@code blocked} for good. If it is {@code crowded},
+ *       another thread also waits there, and keeps what it gets.
+ *   <li>The {@code starter} suspends all transactions of the framework.
  *   <li>A {@code manager} borrows its own connection. Code with {@code entities} cannot run without that manager.
  * </ul>
  */
@@ -44,14 +45,10 @@ final class TenantApplication implements ApplicationFramework, AutoCloseable {
     private final DataSource source;
     private final UserCodeRunner runner;
     private @Nullable Connection shared;
-    private @Nullable Connection suspended;
 
     TenantApplication(List<String> situation) throws SQLException {
         this.situation = situation;
         TestDatabase database = TestDatabase.of(TestDatabase.Kind.POSTGRESQL);
-        if (has("schemas") || has("own schema")) {
-            database.execute("CREATE SCHEMA acme CREATE TABLE orders (id INT)");
-        }
         pool = database.hikari(5);
         pool.setAutoCommit(!has("no auto-commit"));
         source = has("bare")
@@ -88,9 +85,7 @@ final class TenantApplication implements ApplicationFramework, AutoCloseable {
                     (self, method, arguments) ->
                             ignored.contains(method.getName()) ? null : method.invoke(shared, arguments));
         }
-        Connection connection = pool.getConnection();
-        Statements.on(connection).execute("SET search_path = " + (isCaller && has("own schema") ? "acme" : "public"));
-        return marked(connection, isCaller ? "prepared" : "plain");
+        return marked(pool.getConnection(), isCaller ? "prepared" : "plain");
     }
 
     private static Connection marked(Connection connection, String mark) throws SQLException {
@@ -108,9 +103,6 @@ final class TenantApplication implements ApplicationFramework, AutoCloseable {
             shared = marked(source.getConnection(), "joined");
             shared.setAutoCommit(false);
         }
-        if (has("in transaction")) {
-            suspended = source.getConnection();
-        }
         if (!has("idle")) {
             exhaustPool();
         }
@@ -119,6 +111,8 @@ final class TenantApplication implements ApplicationFramework, AutoCloseable {
             return hook.run("stock", "order-1", () -> "book", this::runCode);
         } catch (CallerConnections.WrongTables refusal) {
             return "refused";
+        } catch (CallerConnections.NoConnection exhausted) {
+            return Thread.interrupted() ? "interrupted" : "none";
         }
     }
 
@@ -126,19 +120,25 @@ final class TenantApplication implements ApplicationFramework, AutoCloseable {
         if (!has("own writes")) {
             return runner.run("order-1", TenantApplication::markOf);
         }
-        return runner.asCaller(
-                TIMEOUT,
-                connections -> runner.executor()
-                        .repeat(
-                                SqlRetryPolicy.NEVER,
-                                attempt -> runner.run("order-1", TenantApplication::markOf, connections)));
+        return runner.asCaller(TIMEOUT, connections -> {
+            connections.limitPoolWait(has("crowded") ? Duration.ZERO : TIMEOUT);
+            return runner.executor()
+                    .repeat(
+                            SqlRetryPolicy.NEVER,
+                            attempt -> runner.run("order-1", TenantApplication::markOf, connections));
+        });
     }
 
     private void exhaustPool() throws SQLException {
-        int free = pool.getMaximumPoolSize() - (has("once") ? 0 : 1) - (suspended == null ? 0 : 1);
+        int free = pool.getMaximumPoolSize() - (has("once") ? 0 : 1);
         List<Connection> held = new ArrayList<>();
         while (held.size() < free) {
             held.add(pool.getConnection());
+        }
+        if (has("crowded")) {
+            Thread.startVirtualThread(new FutureTask<>(pool::getConnection));
+            Patiently.await(
+                    "a waiter", TIMEOUT, () -> pool.getHikariPoolMXBean().getThreadsAwaitingConnection() > 0);
         }
         if (has("busy")) {
             CompletableFuture.delayedExecutor(2, TimeUnit.SECONDS).execute(() -> held.forEach(EnlistingPool::close));
@@ -156,11 +156,6 @@ final class TenantApplication implements ApplicationFramework, AutoCloseable {
             @Override
             public boolean isComplete() {
                 return has("starter");
-            }
-
-            @Override
-            public Optional<Connection> connection() {
-                return Optional.ofNullable(suspended);
             }
 
             @Override

@@ -19,25 +19,17 @@ public enum Choice {
 
     /** Takes a caller-scoped connection. If the wrapper has an open transaction on it, the code joins that transaction. */
     CALLER_SCOPED_OR_JOINED,
-    /** Waits for a caller-scoped connection as long as the pool allows. */
+    /** Waits for a caller-scoped connection. The reserved one returns to a blocked pool, where the wrapper can scope it. */
     CALLER_SCOPED(Fact.MAYBE_IN_TRANSACTION),
-    /** Waits for a caller-scoped connection while the pool makes progress. */
-    CALLER_SCOPED_UNLESS_STALLED(Fact.MAYBE_IN_TRANSACTION, Fact.POOL_STALLED),
     /** Borrows two caller-scoped connections, and takes the first if they differ. */
     CALLER_SCOPED_UNLESS_SHARED(Fact.CONNECTION_SHARED),
-    /** Takes the reserved connection, or else returns it to the pool, where the wrapper can scope it. */
-    RESERVED_UNLESS_TENANTS(Fact.SIGNS_OF_TENANTS),
-    /** Takes an unscoped connection that leads to the same tables as the caller-scoped one. */
-    UNSCOPED_IF_SAME_TABLES(Fact.OTHER_TABLES),
 
     /** The transaction manager borrows its own connection. */
     MANAGER,
     /** The same, after a check that the wrapper has no open transaction. */
-    MANAGER_UNLESS_IN_TRANSACTION(Fact.MAYBE_IN_TRANSACTION),
+    MANAGER_UNLESS_IN_TRANSACTION(Fact.CONNECTION_SHARED),
     /** Runs the code as if it had no manager. That is rolled back if the code asks for the manager. */
     WITHOUT_MANAGER(Fact.CODE_NEEDS_MANAGER),
-    /** The same, after a search for tenants. The manager may configure its sessions for them. */
-    WITHOUT_MANAGER_UNLESS_TENANTS(Fact.SIGNS_OF_TENANTS, Fact.CODE_NEEDS_MANAGER),
 
     /** No connection is both right for the caller and apart from its transaction. */
     REFUSAL;

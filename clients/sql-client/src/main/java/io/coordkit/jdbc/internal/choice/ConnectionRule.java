@@ -6,8 +6,9 @@ package io.coordkit.jdbc.internal.choice;
  * <p>There are three aims. An earlier one wins over a later one:
  *
  * <ol>
- *   <li><b>Right data.</b> Code that may have a tenant gets a connection that is scoped to its thread. A decision
- *       never joins the caller's transaction, whose rollback would erase it.
+ *   <li><b>Right data.</b> If a wrapper or a manager can prepare connections, local work and steps in a hook get only a
+ *       connection that their own thread has borrowed. Coordkit does not guess what is prepared. A decision never joins
+ *       a transaction that Coordkit cannot see, whose rollback would erase it.
  *   <li><b>Progress.</b> Callers may hold the whole pool while they wait for Coordkit. The reserved connection ends that
  *       deadlock, but it is scoped to no caller.
  *   <li><b>Speed.</b> A bare pool needs no check, and so no further round trip.
@@ -20,14 +21,11 @@ public final class ConnectionRule {
     private ConnectionRule() {}
 
     public static Choice choose(Facts facts) {
-        if (facts.has(Fact.OWN_WRITES) && (facts.has(Fact.EMBEDDED_FILE) || facts.has(Fact.UNSEEN_JTA))) {
-            return Choice.THREAD_OF_COORDINATOR;
+        if (facts.has(Fact.OWN_WRITES)) {
+            return forLocalWork(facts);
         }
         if (facts.has(Fact.MANAGER_BORROWS)) {
-            return withManager(facts);
-        }
-        if (facts.has(Fact.OWN_WRITES)) {
-            return facts.has(Fact.WRAPPED) ? localWorkBehindWrapper(facts) : unscoped(facts);
+            return forStepWithManager(facts);
         }
         if (facts.has(Fact.STEP) && (followsHook(facts) || facts.has(Fact.FRAMEWORK_BORROWS_AS_CALLER))) {
             return facts.has(Fact.WRAPPED) ? Choice.CALLER_SCOPED_OR_JOINED : Choice.POOL_DIRECTLY;
@@ -46,53 +44,39 @@ public final class ConnectionRule {
             return Choice.RESERVED_FIRST;
         }
         // A thread that waits inside the pool cannot take the reserved connection. But asking on another thread each
-        // time
-        // would cost a third of the throughput of locks.
+        // time would cost a third of the throughput of locks.
         boolean mayMissReserved = facts.has(Fact.HAS_RESERVED) && !facts.has(Fact.POOL_HAS_IDLE);
         boolean isNeutralThread = facts.has(Fact.OWN_THREAD) && !followsHook(facts) && !facts.has(Fact.UNSEEN_JTA);
         return isNeutralThread && !mayMissReserved ? Choice.POOL_DIRECTLY : Choice.POOL_BY_OTHER_THREAD;
     }
 
-    private static Choice localWorkBehindWrapper(Facts facts) {
-        if (facts.has(Fact.MAYBE_IN_TRANSACTION)) {
-            if (facts.has(Fact.HOOK) || facts.has(Fact.CONNECTION_SHARED)) {
-                return Choice.REFUSAL;
+    /** The manager may prepare its connections for a tenant, also on a bare pool. */
+    private static Choice forLocalWork(Facts facts) {
+        if (!facts.has(Fact.WRAPPED)) {
+            if (facts.has(Fact.EMBEDDED_FILE) || facts.has(Fact.UNSEEN_JTA)) {
+                return Choice.THREAD_OF_COORDINATOR;
             }
-            // Borrowing twice is the last resort, because it is slow on a busy pool.
-            return facts.has(Fact.OTHER_TABLES) ? Choice.CALLER_SCOPED_UNLESS_SHARED : Choice.UNSCOPED_IF_SAME_TABLES;
+            return facts.has(Fact.MANAGER_BORROWS) ? Choice.MANAGER : unscoped(facts);
         }
-        if (hasTenants(facts)) {
-            return Choice.CALLER_SCOPED;
+        if (facts.has(Fact.CONNECTION_SHARED)) {
+            return Choice.REFUSAL;
         }
-        boolean mayBeDeadlock =
-                facts.has(Fact.POOL_STALLED) || (isOnlyReservedLeft(facts) && facts.has(Fact.CALLER_HOLDS_CONNECTION));
-        return mayBeDeadlock ? Choice.RESERVED_UNLESS_TENANTS : Choice.CALLER_SCOPED_UNLESS_STALLED;
+        if (facts.has(Fact.MANAGER_BORROWS)) {
+            return Choice.MANAGER_UNLESS_IN_TRANSACTION;
+        }
+        return facts.has(Fact.MAYBE_IN_TRANSACTION) ? Choice.CALLER_SCOPED_UNLESS_SHARED : Choice.CALLER_SCOPED;
     }
 
-    /** The manager may configure its sessions for a tenant, also on a bare pool. */
-    private static Choice withManager(Facts facts) {
-        if (facts.has(Fact.MAYBE_IN_TRANSACTION)) {
-            return facts.has(Fact.CODE_NEEDS_MANAGER) ? Choice.REFUSAL : Choice.WITHOUT_MANAGER;
-        }
-        if (isOnlyReservedLeft(facts) && !hasTenants(facts) && !facts.has(Fact.CODE_NEEDS_MANAGER)) {
-            return facts.has(Fact.OWN_WRITES) ? Choice.WITHOUT_MANAGER_UNLESS_TENANTS : Choice.WITHOUT_MANAGER;
-        }
-        return facts.has(Fact.OWN_WRITES) && facts.has(Fact.WRAPPED)
-                ? Choice.MANAGER_UNLESS_IN_TRANSACTION
+    /** Only with a hook does a step have a tenant, for which the manager may prepare its session. */
+    private static Choice forStepWithManager(Facts facts) {
+        boolean isOnlyReservedLeft = facts.has(Fact.POOL_EXHAUSTED) && facts.has(Fact.RESERVED_CONNECTED);
+        return isOnlyReservedLeft && !facts.has(Fact.HOOK) && !facts.has(Fact.CODE_NEEDS_MANAGER)
+                ? Choice.WITHOUT_MANAGER
                 : Choice.MANAGER;
     }
 
     /** Whether the data source could choose or configure a connection by what a hook has set on this thread. */
     private static boolean followsHook(Facts facts) {
         return facts.has(Fact.HOOK) && facts.has(Fact.WRAPPED);
-    }
-
-    /** With a hook, an application says that its threads have tenants or users. */
-    private static boolean hasTenants(Facts facts) {
-        return facts.has(Fact.HOOK) || facts.has(Fact.SIGNS_OF_TENANTS);
-    }
-
-    private static boolean isOnlyReservedLeft(Facts facts) {
-        return facts.has(Fact.POOL_EXHAUSTED) && facts.has(Fact.RESERVED_CONNECTED);
     }
 }

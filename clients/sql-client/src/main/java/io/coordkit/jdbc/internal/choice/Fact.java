@@ -6,7 +6,7 @@ public enum Fact {
 
     /** A step, {@code once} or {@code inTransaction}. Local work counts as a step once it has left its caller. */
     STEP,
-    /** Local work on its caller's thread. */
+    /** Local work on its caller's thread. Also {@code once} and {@code inTransaction}, if a step would bypass a wrapper. */
     OWN_WRITES,
     /** The call renews locks, and has a reserved connection for that alone. */
     RENEWAL,
@@ -17,10 +17,8 @@ public enum Fact {
 
     /** The thread is one of this client's, so no framework has bound a transaction to it. */
     OWN_THREAD,
-    /** A hook surrounds the call. For local work, it is enough that the application has a hook. */
+    /** A hook surrounds the call. */
     HOOK,
-    /** The caller's suspended transaction holds a connection of the pool. */
-    CALLER_HOLDS_CONNECTION,
 
     // Its framework
 
@@ -53,15 +51,9 @@ public enum Fact {
 
     // Findings. Each takes I/O, and is reported by the choice that has failed because of it.
 
-    /** The pool has given nothing for half a second, and may be blocked by callers that wait for Coordkit. */
-    POOL_STALLED,
-    /** The database or the caller's connection shows that an unscoped connection could write for the wrong tenant. */
-    SIGNS_OF_TENANTS,
     /** The connection that the data source gives to the caller may belong to an open transaction. */
     MAYBE_IN_TRANSACTION,
-    /** An unscoped connection has another URL, schema or role than the caller's. */
-    OTHER_TABLES,
-    /** The data source may have given the same connection twice. */
+    /** The data source lends the connection of an open transaction, or Coordkit cannot rule that out. */
     CONNECTION_SHARED,
     /** The code cannot run without its transaction manager, for example because it uses JPA. */
     CODE_NEEDS_MANAGER

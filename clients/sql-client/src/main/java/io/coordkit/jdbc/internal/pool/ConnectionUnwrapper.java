@@ -11,8 +11,11 @@ import org.slf4j.LoggerFactory;
 
 /** Unwraps a pooled connection to the driver's own, in order to abort or compare it. Stateless. */
 public final class ConnectionUnwrapper {
-    private static final List<String> DRIVERS =
-            List.of("org.postgresql.PGConnection", "com.mysql.cj.jdbc.JdbcConnection");
+    private static final List<String> DRIVERS = List.of(
+            "org.postgresql.PGConnection",
+            "com.mysql.cj.jdbc.JdbcConnection",
+            "org.mariadb.jdbc.Connection",
+            "org.h2.jdbc.JdbcConnection");
     private static final int MAX_WRAPPERS = 8;
     private static final Logger log = LoggerFactory.getLogger(ConnectionUnwrapper.class);
 

@@ -105,7 +105,7 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     }
 
     private ConnectionSearch search() {
-        Facts facts = caller == null ? Facts.NONE.and(Fact.STEP) : caller.facts();
+        Facts facts = Facts.NONE.and(caller == null ? Fact.STEP : Fact.OWN_WRITES);
         return new ConnectionSearch(
                 runner.executor,
                 facts.and(Fact.FRAMEWORK_BORROWS_AS_CALLER, runner.framework.borrowsAsCaller()),
@@ -153,7 +153,9 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
 
     @Override
     public Connection adopt(Connection ofFramework) throws SQLException {
-
+        if (caller != null) {
+            caller.markConnected();
+        }
         requireSameDatabase(ofFramework);
         FrameworkConnectionTimeout limited = runner.executor.adopt(ofFramework);
         adopted = limited;
@@ -206,6 +208,11 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
             scope.end();
         }
         local().requireNotRolledBack();
+    }
+
+    @Override
+    public void checkBeforeCommit(Runnable check) {
+        local().last(check::run);
     }
 
     @Override

@@ -3,11 +3,11 @@ package io.coordkit.jdbc.internal.runner;
 import io.coordkit.internal.budget.BudgetPermit;
 import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.framework.TransactionScope;
-import io.coordkit.internal.hook.HookRunner;
-import io.coordkit.internal.logging.Throttle;
 import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.jdbc.internal.SqlClient;
 import io.coordkit.jdbc.internal.SqlExecutor;
+import io.coordkit.jdbc.internal.choice.Fact;
+import io.coordkit.jdbc.internal.choice.Facts;
 import io.coordkit.jdbc.internal.pool.ConnectionUse;
 import io.coordkit.jdbc.internal.search.CallerConnections;
 import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
@@ -37,7 +37,6 @@ public final class UserCodeRunner {
     final SqlClient client;
     final ApplicationFramework framework;
     final SqlExecutor executor;
-    private final Throttle unpreparedWarnings = new Throttle(Duration.ofHours(1), System::nanoTime);
     final LateRouting routing;
 
     public UserCodeRunner(SqlClient client, ApplicationFramework framework) {
@@ -101,11 +100,10 @@ public final class UserCodeRunner {
      * @param limit after this time, the call's connections are aborted
      */
     public <T> T asCaller(Duration limit, Function<CallerConnections, T> call) {
-        boolean hasHook = HookRunner.isInHook() || client.hook().hasHook();
         boolean wasInterrupted = Thread.interrupted();
         TransactionScope apart = TransactionScope.outsideOfSteps();
         try (ApplicationFramework.Suspension suspended = framework.suspend(client.source())) {
-            CallerConnections caller = new CallerConnections(executor, unpreparedWarnings, suspended, hasHook, limit);
+            CallerConnections caller = new CallerConnections(executor, suspended, limit);
             try {
                 return caller.inTime(() -> call.apply(caller));
             } finally {
@@ -119,6 +117,13 @@ public final class UserCodeRunner {
                 Thread.currentThread().interrupt();
             }
         }
+    }
+
+    /** Whether {@link #run(String, Work)} would hide this thread of the application from a wrapper of the pool. */
+    public boolean bypassesWrapper() {
+        Facts facts = executor.facts();
+        return facts.has(Fact.WRAPPED)
+                && !(framework.borrowsAsCaller() || facts.has(Fact.HOOK) || facts.has(Fact.OWN_THREAD));
     }
 
     /** The executor of the transactions, for statements that may use the same reserved connection. */

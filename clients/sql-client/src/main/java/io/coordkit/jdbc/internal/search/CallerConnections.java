@@ -1,87 +1,115 @@
 package io.coordkit.jdbc.internal.search;
 
+import io.coordkit.internal.budget.BudgetPermit;
 import io.coordkit.internal.framework.ApplicationFramework;
-import io.coordkit.internal.logging.Throttle;
+import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.ConnectionBorrower;
 import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.jdbc.internal.SqlSession;
-import io.coordkit.jdbc.internal.choice.Choice;
 import io.coordkit.jdbc.internal.choice.ConnectionRule;
 import io.coordkit.jdbc.internal.choice.Fact;
-import io.coordkit.jdbc.internal.choice.Facts;
 import io.coordkit.jdbc.internal.pool.ConnectionUnwrapper;
 import io.coordkit.jdbc.internal.pool.PoolAccount;
 import io.coordkit.jdbc.internal.pool.RawConnection;
 import io.coordkit.jdbc.internal.timeout.CallerDeadline;
 import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
+import io.coordkit.txn.TxnException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The ways in which local work can borrow a connection on its caller's thread, within that caller's deadline.
+ * The ways in which local work, {@code once} and {@code inTransaction} borrow on their caller's thread, within a deadline.
  * {@link ConnectionRule} says which one is tried. Not thread-safe.
  */
 public final class CallerConnections {
-    /** A pool that gives no connection for this long may be blocked, and not only busy. */
-    private static final Duration STALL = Duration.ofMillis(500);
-
-    private static final Logger log = LoggerFactory.getLogger(CallerConnections.class);
+    private static final Duration NEVER = Duration.ofDays(365);
 
     private final SqlExecutor executor;
-    private final Throttle warnings;
     private final ConnectionBorrower connections;
     private final StatementTimeouts limits;
     private final ApplicationFramework.Suspension caller;
-    private final boolean hasHook;
     private final CallerDeadline deadline;
 
-    /** Of the caller-scoped connection that {@link #openUnlessInTransaction} has rejected. */
-    private Optional<ConnectionTarget> rejected = Optional.empty();
+    /** When a wait for the pool ends, in the units of {@link System#nanoTime}. */
+    private long poolDeadline;
 
+    private @Nullable PoolWait latestWait;
     private boolean hasBegun;
 
     /** The call has not begun, because its writes would go to the wrong tables. */
     public static final class WrongTables extends IllegalStateException {
         private static final long serialVersionUID = 1L;
 
+        /** Also has the remedy. */
+        public final String reason;
+
         public WrongTables(String reason) {
-            super("Own writes are refused, because " + reason + ". If they need nothing of the caller's thread, set"
+            super("Local work is rejected, because " + reason + ". If it needs nothing of the caller's thread, set"
                     + " own-writes-as-caller to false");
+            this.reason = reason;
+        }
+    }
+
+    /** The call has not begun, because the pool is exhausted. */
+    public static final class NoConnection extends TxnException {
+        private static final long serialVersionUID = 1L;
+
+        NoConnection(String waited, Exception failure) {
+            super(
+                    "The work has not begun, because the application's pool gave it no connection within " + waited
+                            + ". Do not hold a connection while you call Coordkit, or enlarge the pool",
+                    null);
+            addSuppressed(failure); // as a cause, it would count as the database's answer
         }
     }
 
     /** @param limit how long the caller may wait for the database */
-    public CallerConnections(
-            SqlExecutor executor,
-            Throttle warnings,
-            ApplicationFramework.Suspension caller,
-            boolean hasHook,
-            Duration limit) {
+    public CallerConnections(SqlExecutor executor, ApplicationFramework.Suspension caller, Duration limit) {
         this.executor = executor;
-        this.warnings = warnings;
         this.connections = executor.connections();
         this.limits = executor.limits();
         this.caller = caller;
-        this.hasHook = hasHook;
         this.deadline = new CallerDeadline(limit, connections.threads());
+        limitPoolWait(limit);
+    }
+
+    /** A transaction that borrows through these connections. */
+    @FunctionalInterface
+    public interface Call<T extends @Nullable Object> {
+        T run(CallerConnections caller) throws SQLException;
+    }
+
+    /** Runs a transaction that leaves the thread's sessions in place, and waits as long as the pool allows. */
+    public static <T extends @Nullable Object> T withoutDeadline(SqlExecutor executor, Call<T> call)
+            throws SQLException {
+        CallerConnections caller = new CallerConnections(executor, () -> {}, NEVER);
+        Runnable end = executor.connections().watchdog().begin(caller.deadline);
+        try {
+            return BudgetPermit.<T>inTransaction(executor.budget(), () -> call.run(caller));
+        } finally {
+            end.run();
+        }
+    }
+
+    /** From now on, a wait for the pool fails with {@link NoConnection} after this time. */
+    public void limitPoolWait(Duration limit) {
+        poolDeadline = System.nanoTime() + limit.toNanos();
     }
 
     /** Runs the call under its {@link CallerDeadline}. */
     public <T> T inTime(Supplier<T> call) {
         relievePool();
         Optional<PoolAccount> pool = connections.account().filter(any -> caller.mayBorrow());
-        return connections
-                .watchdog()
-                .until(
-                        deadline,
-                        pool.isEmpty()
-                                ? call
-                                : () -> pool.get().localWorkLimiter().run(caller::returnIdleConnections, call));
+        Runnable end = connections.watchdog().begin(deadline);
+        try {
+            return pool.isEmpty() ? call.get() : pool.get().localWorkLimiter().run(caller::returnIdleConnections, call);
+        } finally {
+            end.run();
+        }
     }
 
     /** Call this before each transaction of the local work, while it has no connection yet. */
@@ -102,73 +130,67 @@ public final class CallerConnections {
 
     /** Whether the call may wait in the pool until other callers have ended, although there is a reserved connection. */
     public boolean mayWaitForCallers() {
-        Facts atWorst = executor.facts().and(facts()).and(Fact.SIGNS_OF_TENANTS);
-        return connections.knownPool().isPresent() && ConnectionRule.choose(atWorst) == Choice.CALLER_SCOPED;
+        return connections.knownPool().isPresent() && executor.facts().has(Fact.WRAPPED);
     }
 
-    public Facts facts() {
-        return Facts.NONE
-                .and(Fact.OWN_WRITES)
-                .and(Fact.HOOK, hasHook)
-                .and(Fact.CALLER_HOLDS_CONNECTION, caller.holdsConnection());
+    /** Call this when the transaction manager has borrowed its connection. */
+    public void markConnected() {
+        if (latestWait != null) {
+            latestWait.end();
+        }
     }
 
-    void relievePool() {
+    private void relievePool() {
         if (executor.isPoolExhausted()) {
             caller.returnIdleConnections();
         }
     }
 
-    RawConnection borrow() throws SQLException {
+    private <T> T awaitPool(Statements.Call<T> borrower) throws SQLException {
+        latestWait = new PoolWait(executor, deadline, Duration.ofNanos(poolDeadline - System.nanoTime()));
+        return latestWait.during(borrower);
+    }
+
+    private RawConnection borrow() throws SQLException {
         caller.returnIdleConnections();
-        return connections.fromSource();
+        return awaitPool(connections::fromSource);
     }
 
-    Optional<RawConnection> borrowUnlessStalled() throws SQLException {
-        long began = System.nanoTime();
-        return deadline.borrowUnless(
-                () -> System.nanoTime() - began > STALL.toNanos() && mayBeBlocked(), connections::fromSource);
+    /** Runs the transaction of a manager that borrows its own connection. */
+    boolean runManager(Statements.Call<Boolean> transaction) throws SQLException {
+        relievePool();
+        return awaitPool(transaction);
     }
 
-    /** A pool that does not even count the reserved connection cannot tell its load. */
-    private boolean mayBeBlocked() {
-        return executor.isIndependent() && (executor.isPoolExhausted() || executor.connectionsInUse() == 0);
+    Optional<SqlSession> openUnlessInTransaction() throws SQLException {
+        return openIf(this::isFree);
     }
 
-    boolean reservedFits() throws SQLException {
-        return executor.once(TenantDetector.areAbsent(connections, caller.connection()));
+    Optional<SqlSession> openUnlessShared() throws SQLException {
+        return openIf(this::isUnshared);
     }
 
-    Optional<SqlSession> openReservedUnlessTenants() throws SQLException {
-        caller.returnIdleConnections();
-        return openUnpreparedIf(TenantDetector.areAbsent(connections, caller.connection()));
+    private interface Condition {
+        boolean holdsFor(RawConnection scoped) throws SQLException;
     }
 
-    /** Gives the connection back unless it is used. */
-    Optional<SqlSession> openUnlessInTransaction(RawConnection scoped) throws SQLException {
-        boolean isFree = false;
+    private Optional<SqlSession> openIf(Condition condition) throws SQLException {
+        RawConnection scoped = borrow();
+        boolean isUsed = false;
         try {
-            isFree = isFree(scoped);
-            rejected = isFree ? Optional.empty() : ConnectionTarget.find(scoped.connection());
+            isUsed = condition.holdsFor(scoped);
         } finally {
-            if (!isFree) {
+            if (!isUsed) {
                 scoped.close();
             }
         }
-        return isFree ? Optional.of(connections.prepare(scoped, limits)) : Optional.empty();
-    }
-
-    Optional<SqlSession> openIfSameTables() throws SQLException {
-        return rejected.isEmpty()
-                ? Optional.empty()
-                : openUnpreparedIf(other -> rejected.orElseThrow().equals(ConnectionTarget.of(other)));
+        return isUsed ? Optional.of(connections.prepare(scoped, limits)) : Optional.empty();
     }
 
     WrongTables refusal() {
-        return new WrongTables(
-                "the data source may prepare its connections for the caller, and this one may belong to an open"
-                        + " transaction. Call run outside of a transaction"
-                        + (caller.isComplete() ? "" : ", with a pool in auto-commit mode"));
+        return new WrongTables("the data source gives this thread a connection that may belong to an open transaction,"
+                + " whose rollback would erase the work. Make this call outside of a transaction"
+                + (caller.isComplete() ? "" : ", with a pool in auto-commit mode"));
     }
 
     /** Asks on a connection of its own, because the check would end a transaction that the framework has begun. */
@@ -176,7 +198,7 @@ public final class CallerConnections {
         if (!caller.isComplete()) {
             return false;
         }
-        RawConnection probe = connections.fromSource();
+        RawConnection probe = borrow();
         try {
             return !isFree(probe);
         } finally {
@@ -200,45 +222,16 @@ public final class CallerConnections {
     }
 
     /** A data source that shares the connection of a transaction returns it a second time, and at once. */
-    Optional<SqlSession> openUnlessShared() throws SQLException {
-        RawConnection first = connections.fromSource();
-        boolean isOwn = false;
+    private boolean isUnshared(RawConnection first) throws SQLException {
+        long began = System.nanoTime();
+        Optional<RawConnection> second = deadline.borrowUnless(
+                () -> System.nanoTime() - began > PoolWait.STALL.toNanos(), connections::fromSource);
         try {
-            long began = System.nanoTime();
-            Optional<RawConnection> second =
-                    deadline.borrowUnless(() -> System.nanoTime() - began > STALL.toNanos(), connections::fromSource);
-            try {
-                isOwn = second.isEmpty()
-                        || ConnectionUnwrapper.areDifferent(
-                                first.connection(), second.get().connection());
-            } finally {
-                second.ifPresent(RawConnection::close);
-            }
+            return second.isEmpty()
+                    || ConnectionUnwrapper.areDifferent(
+                            first.connection(), second.get().connection());
         } finally {
-            if (!isOwn) {
-                first.close();
-            }
-        }
-        return isOwn ? Optional.of(connections.prepare(first, limits)) : Optional.empty();
-    }
-
-    private Optional<SqlSession> openUnpreparedIf(SqlExecutor.Work<Boolean> condition) throws SQLException {
-        SqlSession session = executor.open();
-        boolean fits = false;
-        try {
-            fits = SqlExecutor.run(session, condition);
-            if (fits && warnings.tryPass()) {
-                log.warn("Own writes use a connection that the data source has not prepared for their caller, because"
-                        + " the pool is exhausted, or the prepared one may belong to an open transaction. That is harmless"
-                        + " unless your wrapper of the pool sets a tenant or user. If it does, check the written rows, call"
-                        + " run outside of a transaction, and define a StepHook");
-            }
-            return fits ? Optional.of(session) : Optional.empty();
-        } finally {
-            if (!fits) {
-                session.returnToPool();
-                session.close();
-            }
+            second.ifPresent(RawConnection::close);
         }
     }
 }

@@ -7,7 +7,6 @@ import io.coordkit.jdbc.internal.choice.Choice;
 import io.coordkit.jdbc.internal.choice.ConnectionRule;
 import io.coordkit.jdbc.internal.choice.Fact;
 import io.coordkit.jdbc.internal.choice.Facts;
-import io.coordkit.jdbc.internal.pool.RawConnection;
 import java.sql.SQLException;
 import java.util.Objects;
 import java.util.Optional;
@@ -50,25 +49,13 @@ public final class ConnectionSearch {
             session = switch (choice) {
                 case POOL_DIRECTLY, POOL_BY_OTHER_THREAD, RESERVED_FIRST, CALLER_SCOPED_OR_JOINED ->
                     Optional.of(executor.open(choice));
-                case CALLER_SCOPED -> unlessInTransaction(caller().borrow());
-                case CALLER_SCOPED_UNLESS_STALLED -> unlessStalled();
+                case CALLER_SCOPED -> orFind(caller().openUnlessInTransaction(), Fact.MAYBE_IN_TRANSACTION);
                 case CALLER_SCOPED_UNLESS_SHARED -> orFind(caller().openUnlessShared(), Fact.CONNECTION_SHARED);
-                case RESERVED_UNLESS_TENANTS -> orFind(caller().openReservedUnlessTenants(), Fact.SIGNS_OF_TENANTS);
-                case UNSCOPED_IF_SAME_TABLES -> orFind(caller().openIfSameTables(), Fact.OTHER_TABLES);
                 case REFUSAL -> throw caller().refusal();
                 default -> throw unexpected(choice);
             };
         }
         return session.get();
-    }
-
-    private Optional<SqlSession> unlessStalled() throws SQLException {
-        Optional<RawConnection> scoped = orFind(caller().borrowUnlessStalled(), Fact.POOL_STALLED);
-        return scoped.isPresent() ? unlessInTransaction(scoped.get()) : Optional.empty();
-    }
-
-    private Optional<SqlSession> unlessInTransaction(RawConnection scoped) throws SQLException {
-        return orFind(caller().openUnlessInTransaction(scoped), Fact.MAYBE_IN_TRANSACTION);
     }
 
     /**
@@ -79,24 +66,16 @@ public final class ConnectionSearch {
     public void forManager(Statements.Call<Boolean> withManager, Statements.Call<Boolean> withoutManager)
             throws SQLException {
         found = Facts.NONE.and(Fact.MANAGER_BORROWS);
-        if (caller != null) {
-            caller.relievePool();
-        }
         boolean isCommitted = false;
         while (!isCommitted) {
             Choice choice = next();
             isCommitted = switch (choice) {
-                case MANAGER -> withManager.run();
+                case MANAGER -> caller == null ? withManager.run() : caller.runManager(withManager);
                 case MANAGER_UNLESS_IN_TRANSACTION ->
-                    orFind(!caller().isInTransactionOfWrapper(), Fact.MAYBE_IN_TRANSACTION) && withManager.run();
+                    orFind(!caller().isInTransactionOfWrapper(), Fact.CONNECTION_SHARED)
+                            && caller().runManager(withManager);
                 case WITHOUT_MANAGER -> orFind(withoutManager.run(), Fact.CODE_NEEDS_MANAGER);
-                case WITHOUT_MANAGER_UNLESS_TENANTS ->
-                    orFind(caller().reservedFits(), Fact.SIGNS_OF_TENANTS)
-                            && orFind(withoutManager.run(), Fact.CODE_NEEDS_MANAGER);
-                case REFUSAL ->
-                    throw new CallerConnections.WrongTables(
-                            "the data source has an open transaction of its own, whose rollback would erase them."
-                                    + " Call run outside of that transaction");
+                case REFUSAL -> throw caller().refusal();
                 default -> throw unexpected(choice);
             };
         }

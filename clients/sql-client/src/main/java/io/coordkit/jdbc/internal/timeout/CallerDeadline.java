@@ -57,20 +57,26 @@ public final class CallerDeadline {
     /** Waits for a connection of the pool. Returns empty if the condition has ended that wait. */
     public Optional<RawConnection> borrowUnless(BooleanSupplier condition, Statements.Call<RawConnection> pool)
             throws SQLException {
-        locked(() -> givesUp = condition);
+        beginWait(condition);
         try {
             return Optional.of(pool.run());
         } catch (NoConnectionException e) {
-            if (takeInterruptBack() && !hasPassed()) {
+            if (endWait() && !hasPassed()) {
                 return Optional.empty();
             }
             throw e;
         } finally {
-            takeInterruptBack();
+            endWait();
         }
     }
 
-    private boolean takeInterruptBack() {
+    /** Until {@link #endWait}, the watchdog asks the condition, and ends a wait for the pool once it is true. */
+    public void beginWait(BooleanSupplier condition) {
+        locked(() -> givesUp = condition);
+    }
+
+    /** Returns whether the watchdog has interrupted the caller, and takes that interrupt back. */
+    public boolean endWait() {
         lock.lock();
         try {
             givesUp = null;
@@ -91,7 +97,7 @@ public final class CallerDeadline {
             return Optional.empty();
         }
         try {
-            boolean endsWait = hasPassed() ? isAborted.isEmpty() : givesUp != null && givesUp.getAsBoolean();
+            boolean endsWait = isAborted.isEmpty() && (hasPassed() || (givesUp != null && givesUp.getAsBoolean()));
             if (endsWait && !isClosed && !caller.isInterrupted()) {
                 hasInterrupted = true;
                 caller.interrupt();
@@ -113,7 +119,7 @@ public final class CallerDeadline {
 
     void close() {
         locked(() -> isClosed = true);
-        takeInterruptBack();
+        endWait();
     }
 
     private void locked(Runnable change) {

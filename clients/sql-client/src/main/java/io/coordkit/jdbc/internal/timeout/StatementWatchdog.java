@@ -7,7 +7,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.Supplier;
 
 /**
  * Finds statements that take too long, and has them ended on the server. A server does not notice that its client has
@@ -44,16 +43,14 @@ public final class StatementWatchdog {
         keepScanning();
     }
 
-    /** Runs a call, and applies the deadline to all sessions that this thread opens meanwhile. */
-    public <T> T until(CallerDeadline deadline, Supplier<T> call) {
+    /** Applies the deadline to all sessions that this thread opens, until it runs the result. */
+    public Runnable begin(CallerDeadline deadline) {
         CallerDeadline outer = callers.put(Thread.currentThread(), deadline);
-        try {
-            keepScanning();
-            return call.get();
-        } finally {
+        keepScanning();
+        return () -> {
             callers.compute(Thread.currentThread(), (thread, mine) -> outer);
             deadline.close();
-        }
+        };
     }
 
     private Optional<CallerDeadline> ofThisThread() {

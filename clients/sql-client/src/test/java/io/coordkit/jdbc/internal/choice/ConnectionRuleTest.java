@@ -46,17 +46,19 @@ class ConnectionRuleTest {
     }
 
     @Test
-    void withAHookAndAWrapper_codeNeverGetsAnUnpreparedConnection() {
-        assertThat(possibleChoices("STEP HOOK WRAPPED", "OWN_WRITES MANAGER_BORROWS"))
-                .containsOnly(Choice.CALLER_SCOPED_OR_JOINED);
-        assertThat(possibleChoices("OWN_WRITES HOOK WRAPPED", "MANAGER_BORROWS EMBEDDED_FILE UNSEEN_JTA"))
-                .containsOnly(Choice.CALLER_SCOPED, Choice.REFUSAL);
+    void stepInAHook_neverGetsAnUnpreparedConnection() {
+        assertThat(possibleChoices("STEP HOOK WRAPPED", "OWN_WRITES"))
+                .containsOnly(Choice.CALLER_SCOPED_OR_JOINED, Choice.MANAGER);
     }
 
     @Test
-    void localWorkBehindAWrapper_neverTakesTheCallersConnectionUnchecked() {
+    void localWorkBehindAWrapper_getsOnlyAPreparedAndCheckedConnection() {
         assertThat(possibleChoices("OWN_WRITES WRAPPED", ""))
-                .doesNotContain(Choice.POOL_DIRECTLY, Choice.CALLER_SCOPED_OR_JOINED, Choice.MANAGER);
+                .containsOnly(
+                        Choice.CALLER_SCOPED,
+                        Choice.CALLER_SCOPED_UNLESS_SHARED,
+                        Choice.MANAGER_UNLESS_IN_TRANSACTION,
+                        Choice.REFUSAL);
     }
 
     @Test

@@ -128,7 +128,7 @@ final class EntityCopy {
                         each != null && Hibernate.isInitialized(each) && entities.test(Hibernate.unproxy(each)));
     }
 
-    private static Stream<?> elements(@Nullable Object value) {
+    static Stream<?> elements(@Nullable Object value) {
         if (value instanceof Map<?, ?> map) {
             return map.values().stream();
         }

@@ -21,6 +21,7 @@ import org.hibernate.event.spi.FlushEntityEvent;
 import org.hibernate.event.spi.MergeContext;
 import org.hibernate.event.spi.MergeEvent;
 import org.hibernate.event.spi.MergeEventListener;
+import org.hibernate.event.spi.PostLoadEvent;
 import org.hibernate.event.spi.RefreshContext;
 import org.hibernate.event.spi.RefreshEvent;
 import org.hibernate.event.spi.RefreshEventListener;
@@ -37,6 +38,7 @@ import org.slf4j.LoggerFactory;
 final class EntityWrites implements AutoCloseable {
     private final Listener listener;
     private final @Nullable EntityWrites outer;
+    private final Consumer<PostLoadEvent> afterLoad;
     private final Set<EntityKey> keys = ConcurrentHashMap.newKeySet();
     private final Set<EntityKey> withCollections = ConcurrentHashMap.newKeySet();
     private final Map<EntityKey, Object[]> lastStates = new ConcurrentHashMap<>();
@@ -45,6 +47,12 @@ final class EntityWrites implements AutoCloseable {
     private volatile boolean hasCleared;
 
     EntityWrites(SessionFactoryImplementor factory) {
+        this(factory, event -> {});
+    }
+
+    /** @param afterLoad gets each entity that the thread loads, unless a later recording is open */
+    EntityWrites(SessionFactoryImplementor factory, Consumer<PostLoadEvent> afterLoad) {
+        this.afterLoad = afterLoad;
         listener = Listener.of(factory.getEventEngine().getListenerRegistry());
         outer = listener.current.get();
         listener.current.set(this);
@@ -116,6 +124,12 @@ final class EntityWrites implements AutoCloseable {
         private Listener addTo(EventListenerRegistry registry) {
             registry.appendListeners(EventType.REFRESH, this);
             registry.appendListeners(EventType.MERGE, this);
+            registry.appendListeners(EventType.POST_LOAD, event -> {
+                EntityWrites latest = current.get();
+                if (latest != null) {
+                    latest.afterLoad.accept(event);
+                }
+            });
             registry.appendListeners(EventType.PRE_INSERT, event -> {
                 record(writes -> writes.inserted.add(event.getEntity()));
                 return false;

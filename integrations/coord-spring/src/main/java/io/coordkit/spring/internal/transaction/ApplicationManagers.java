@@ -33,7 +33,6 @@ public final class ApplicationManagers implements InitializingBean, DisposableBe
     private final ApplicationWork work;
     final HookBean hook;
     private final CallTraces traces;
-    private final DetachedEntities detached = new DetachedEntities();
     private final Thread starter = Thread.currentThread();
     private final Map<DataSource, ManagedTransactions> substitutes = new ConcurrentHashMap<>();
     private volatile @Nullable List<ManagedTransactions> found;
@@ -88,13 +87,11 @@ public final class ApplicationManagers implements InitializingBean, DisposableBe
                 .toList();
     }
 
-    /** Warns if the work uses JPA apart from its transaction; see {@link DetachedEntities}. */
-    static void watchOtherSessions(BoundResources duringWork) {
-        for (ApplicationManagers application : RUNNING) {
-            if (application.work.hasAllBeans()) {
-                application.detached.watch(application.all(), duringWork);
-            }
-        }
+    /** As {@link #beansOfAllApplications}, for beans that may not be ready during the start. */
+    static <T> Stream<T> beansOfStartedApplications(Class<T> type) {
+        return RUNNING.stream()
+                .filter(application -> application.work.hasAllBeans())
+                .flatMap(application -> application.singletons(type));
     }
 
     private boolean has(DataSource source) {

@@ -1,35 +1,61 @@
 package io.coordkit.spring.internal.transaction;
 
+import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.spring.internal.entities.LoadedEntities;
+import jakarta.persistence.EntityManagerFactory;
+import jakarta.persistence.PersistenceException;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
-import javax.sql.DataSource;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
+import java.util.Objects;
+import java.util.stream.Stream;
+import org.hibernate.engine.spi.SessionFactoryImplementor;
+import org.springframework.orm.jpa.AbstractEntityManagerFactoryBean;
 
 /**
- * Warns once if code in a transaction of Coordkit uses JPA on another data source, as it does if the log has a pool of its
- * own. Nothing flushes the entities that it loads there. Reading is right, so this is no refusal. Thread-safe.
+ * Prevents the commit of a transaction of Coordkit whose code has changed an entity of another data source, as it does if
+ * the log has a pool of its own. Nothing flushes such an entity. Reading is allowed. Needs Hibernate and
+ * {@code spring-orm}. Stateless.
  */
 final class DetachedEntities {
-    private static final Logger log = LoggerFactory.getLogger(DetachedEntities.class);
+    private DetachedEntities() {}
 
-    private final AtomicBoolean hasWarned = new AtomicBoolean();
+    /** Watches each factory but the one whose session belongs to the transaction. */
+    static void watch(BoundResources duringWork, ApplicationFramework.Transaction transaction) {
+        List<ManagedTransactions> managers = ApplicationManagers.ofAllApplications();
+        List<SessionFactoryImplementor> own = managers.stream()
+                .filter(manager -> BoundResources.peek(manager.source()) instanceof ThreadBoundConnection)
+                .flatMap(ManagedTransactions::keys)
+                .filter(key -> OuterTransactions.isInTransaction(BoundResources.peek(key)))
+                .flatMap(DetachedEntities::ofHibernate)
+                .toList();
+        Stream<Object> ofBeans = ApplicationManagers.beansOfStartedApplications(AbstractEntityManagerFactoryBean.class)
+                .map(bean -> Objects.requireNonNull(bean.getObject()));
+        Stream.concat(managers.stream().flatMap(ManagedTransactions::keys), ofBeans)
+                .flatMap(DetachedEntities::ofHibernate)
+                .distinct()
+                .filter(factory -> !own.contains(factory))
+                .map(LoadedEntities::new)
+                .forEach(loaded -> {
+                    duringWork.atClose(loaded::close);
+                    transaction.checkBeforeCommit(() -> loaded.findUnsavedChange()
+                            .ifPresent(change -> {
+                                throw TransactionBoundary.forbidden(transaction, reason(change));
+                            }));
+                });
+    }
 
-    /** Watches the factories of these managers, unless they have a session on this thread. */
-    void watch(List<ManagedTransactions> managers, BoundResources duringWork) {
-        if (!hasWarned.get()) {
-            managers.stream()
-                    .flatMap(ManagedTransactions::keys)
-                    .filter(key -> !(key instanceof DataSource))
-                    .forEach(factory -> duringWork.beforeUseIfUnbound(factory, this::warn));
+    private static Stream<SessionFactoryImplementor> ofHibernate(Object key) {
+        try {
+            return key instanceof EntityManagerFactory factory && factory.isOpen()
+                    ? Stream.of(factory.unwrap(SessionFactoryImplementor.class))
+                    : Stream.empty();
+        } catch (PersistenceException otherProvider) {
+            return Stream.empty();
         }
     }
 
-    private void warn() {
-        if (!hasWarned.getAndSet(true)) {
-            log.warn("Own writes, a step or an inbox use JPA on another DataSource than that of their transaction."
-                    + " The entities that they load there are detached, so changes to them are not stored. Reading is"
-                    + " safe. To change entities, give Coordkit their DataSource, such as app:database");
-        }
+    private static String reason(String change) {
+        return "This code has changed " + change + ", but the change would not be stored: the entity was loaded through"
+                + " another DataSource than that of Coordkit's transaction. Give Coordkit the entity's DataSource, such"
+                + " as app:database. If the change is not meant to be stored, make it in a copy";
     }
 }

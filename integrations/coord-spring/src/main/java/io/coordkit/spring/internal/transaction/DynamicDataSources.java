@@ -104,6 +104,16 @@ public final class DynamicDataSources {
         return true;
     }
 
+    /** Suspends this thread's transaction until {@code hidden} closes, as the library does for {@code REQUIRES_NEW}. */
+    static void suspend(BoundResources hidden) {
+        if (TRANSACTION_ID != null && transactionId() instanceof String id) {
+            Class<?> context = TRANSACTION_ID.getDeclaringClass();
+            ReflectionUtils.invokeMethod(ClassUtils.getMethod(context, "remove"), null);
+            hidden.atClose(
+                    () -> ReflectionUtils.invokeMethod(ClassUtils.getMethod(context, "bind", String.class), null, id));
+        }
+    }
+
     /** Null outside of {@code @DSTransactional}. */
     static @Nullable Object transactionId() {
         return TRANSACTION_ID == null ? null : ReflectionUtils.invokeMethod(TRANSACTION_ID, null);

@@ -62,7 +62,9 @@ final class OtherDataSource extends ConnectionHolder {
                     duringWork.replace(source, other);
                     duringWork.atClose(other::close);
                 });
-        ApplicationManagers.watchOtherSessions(duringWork);
+        if (OuterTransactions.HAS_HIBERNATE) {
+            DetachedEntities.watch(duringWork, transaction);
+        }
     }
 
     /** Call this before a manager begins a transaction. Its statements cannot be seen, so it must be read-only. */

@@ -3,7 +3,6 @@ package io.coordkit.spring.internal.transaction;
 import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.spring.internal.entities.CallerEntities;
 import io.coordkit.spring.internal.entities.ViewSessions;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Collection;
 import java.util.HashMap;
@@ -81,6 +80,7 @@ final class OuterTransactions implements AutoCloseable {
             if (HAS_JTA) {
                 JtaTransactions.suspend(outer.hidden);
             }
+            DynamicDataSources.suspend(outer.hidden);
             outer.bound = outer.hidden.hideAll();
             return outer;
         } catch (RuntimeException | LinkageError e) {
@@ -108,23 +108,6 @@ final class OuterTransactions implements AutoCloseable {
             @Override
             public boolean isComplete() {
                 return manager.isPresent();
-            }
-
-            @Override
-            public Optional<Connection> connection() {
-                return holder().map(ConnectionHolder::getConnection);
-            }
-
-            @Override
-            public boolean holdsConnection() {
-                return holder().isPresent();
-            }
-
-            private Optional<ConnectionHolder> holder() {
-                DataSource key = manager.map(ManagedTransactions::source).orElse(DataSourceKeys.of(source));
-                return outer.resources.get(key) instanceof ConnectionHolder holder
-                        ? Optional.of(holder)
-                        : Optional.empty();
             }
 
             @Override

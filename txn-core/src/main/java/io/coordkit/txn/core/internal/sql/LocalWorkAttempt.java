@@ -15,6 +15,7 @@ import io.coordkit.txn.spi.TxnRecord;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -52,9 +53,12 @@ public final class LocalWorkAttempt implements UserCodeRunner.Work<TxnRecord> {
      *     transaction
      */
     public TxnRecord decide(UserCodeRunner runner, @Nullable CallerConnections caller) throws SQLException {
+        if (caller != null) {
+            caller.limitPoolWait(Duration.between(Instant.now(), commit.deadline()));
+        }
         try {
             return caller == null ? runner.run(commit.gid(), this) : runner.run(commit.gid(), this, caller);
-        } catch (CallerConnections.WrongTables e) {
+        } catch (CallerConnections.WrongTables | CallerConnections.NoConnection e) {
             throw new WorkFailedException(commit.gid(), e);
         } catch (SQLException | RuntimeException e) {
             SqlFailureKind failure = SqlFailureKind.of(e);
