@@ -44,7 +44,7 @@ public interface Inbox {
 
     /**
      * As {@link #once(Connection, String, Action)}, in this thread's current transaction. Without a current
-     * transaction, it runs as {@link Outbox#inTransaction} does, and has committed when it returns.
+     * transaction, or after its end, it runs as {@link Outbox#inTransaction} does, and has committed when it returns.
      */
     boolean once(String id, Action work) throws SQLException;
 

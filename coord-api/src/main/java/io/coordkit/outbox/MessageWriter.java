@@ -43,6 +43,9 @@ public interface MessageWriter {
      * As {@link #send(Connection, String, String, byte[])}, in this thread's current transaction. That is the
      * transaction of {@link Outbox#inTransaction}, or that of Spring or JTA on the data source of the outbox.
      *
+     * <p>In a listener that runs after the end of that transaction, the message commits at once, in a transaction of its
+     * own. It is then lost if the process dies between the two commits.
+     *
      * @throws IllegalStateException if there is no such transaction
      * @throws io.coordkit.txn.TxnException if the database fails. Roll the transaction back
      */

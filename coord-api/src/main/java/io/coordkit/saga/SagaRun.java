@@ -10,7 +10,8 @@ import java.util.Optional;
  *
  * <p>The methods throw a {@link io.coordkit.BackendUnreachableException} if the database fails. They throw an
  * {@link IllegalStateException} if {@link Sagas} is closed. They also throw it if the saga is not stored, because the
- * transaction that started it has not committed, or its retention period has expired.
+ * transaction that started it has not committed, or its retention period has expired. Inside that transaction,
+ * {@link #status} shows the saga as it was stored, if Coordkit, Spring or JTA has begun the transaction.
  *
  * <h2>Moving a timer</h2>
  *
@@ -34,6 +35,8 @@ public interface SagaRun {
      * Waits until the saga has finished or needs attention. The saga continues if the wait ends first.
      *
      * @return the state at the end of the wait
+     * @throws IllegalStateException at once, if this thread's open transaction has started, signalled or cancelled the
+     *     saga. The saga could continue only after the commit
      */
     SagaStatus await(Duration maxWait) throws InterruptedException;
 
@@ -47,8 +50,10 @@ public interface SagaRun {
     <R> Optional<R> result(SagaStep<?, R> step);
 
     /**
-     * Aborts the saga, unless it has reached a step that cannot be undone. Does not wait for the compensations. The
-     * cancellation commits at once, and stays even if the caller's transaction rolls back.
+     * Aborts the saga, unless it has reached a step that cannot be undone. Does not wait for the compensations.
+     *
+     * <p>The cancellation {@linkplain Sagas joins this thread's transaction}, and then locks as
+     * {@link #cancel(Connection, String)} does. It commits at once if there is none, or if a step cancels its own saga.
      *
      * <p>This method usually does not wait for a running step. It does wait if a local step has locked the saga's row,
      * until that step's transaction ends. A local step locks the row in two cases: its process has taken the saga over
@@ -79,8 +84,7 @@ public interface SagaRun {
     boolean cancel(Connection transaction, String reason) throws SQLException;
 
     /**
-     * Cancels the saga in the framework's current transaction, such as that of Spring's {@code @Transactional}. Otherwise
-     * it is like {@link #cancel(Connection, String)}.
+     * As {@link #cancel(Connection, String)}, in this thread's transaction.
      *
      * @throws IllegalStateException if this thread has no such transaction on the database of the sagas
      * @throws io.coordkit.txn.TxnException if a statement fails, or the saga's row stays locked. Roll the transaction back
@@ -95,7 +99,7 @@ public interface SagaRun {
      * @param step the name of the sleep or of the signal
      * @throws IllegalArgumentException if the saga has no such step
      * @throws IllegalStateException if the saga does not wait at that step within 30 s, for example because the signal
-     *     has already come
+     *     has already come. Also where {@link #await} throws it
      */
     void endWait(String step) throws InterruptedException;
 }

@@ -14,6 +14,14 @@ import java.util.Optional;
  * another name or input, {@code start} throws an {@link IllegalArgumentException}. Inputs are compared with the codec
  * of the stored saga's version. An ID can be reused when its saga has finished and its retention period has expired.
  *
+ * <p>{@code start}, {@code signal} and {@link SagaRun#cancel(String)} join this thread's open, writing transaction on the
+ * database of the sagas: that of Spring or JTA, of a step, local work, {@code inbox.once} or {@code outbox.inTransaction},
+ * or a joined two-phase body. They then take effect if, and only if, that transaction commits. If a statement fails there,
+ * they throw a {@link io.coordkit.txn.TxnException}, and the transaction is rollback-only. Without such a transaction, they
+ * commit at once. In a writing transaction on another SQL database, they throw an {@link IllegalStateException}, because
+ * its rollback could not undo them. But in a step, a destination or {@code once}, which run again after a failure, they
+ * commit at once.
+ *
  * <p>The methods throw an {@link IllegalStateException} after {@link #close}, or for a definition that is not
  * registered. If they throw a {@link io.coordkit.BackendUnreachableException}, retry the call with the same arguments.
  */
@@ -53,8 +61,8 @@ public interface Sagas extends AutoCloseable {
     <I> SagaRun start(Connection transaction, Saga<I> definition, String id, I input) throws SQLException;
 
     /**
-     * Stores a saga in the framework's current transaction, such as that of Spring's {@code @Transactional}. The saga
-     * runs if, and only if, that transaction commits.
+     * As {@link #start(Saga, String, Object)}, but demands a transaction. The saga runs if, and only if, that transaction
+     * commits.
      *
      * @throws IllegalStateException if this thread has no such transaction on the database of the sagas
      * @throws io.coordkit.txn.TxnException if a statement fails. Roll the transaction back then
@@ -62,8 +70,9 @@ public interface Sagas extends AutoCloseable {
     <I> SagaRun startInTransaction(Saga<I> definition, String id, I input);
 
     /**
-     * Sends a signal to a saga, and commits it at once. The saga's definition need not be registered. If the call
-     * fails, retry it: if the first call did store the signal, the second one returns {@link SignalOutcome#REPEATED}.
+     * Sends a signal to a saga. The saga's definition need not be registered. If the call
+     * fails, retry it: if the first call did store the signal, the second one returns {@link SignalOutcome#REPEATED}. In
+     * this thread's transaction, it works as {@link #signal(Connection, String, SagaSignal, Object)} does.
      *
      * @throws IllegalArgumentException if the saga has no step for this signal, if the value is larger than
      *     {@link SagaSignal#MAX_BYTES} or lacks its identity, or if the registered step cannot read the value. Nothing
@@ -94,8 +103,7 @@ public interface Sagas extends AutoCloseable {
     <V> SignalOutcome signal(Connection transaction, String id, SagaSignal<V> signal, V value) throws SQLException;
 
     /**
-     * Sends a signal in the framework's current transaction, such as that of Spring's {@code @Transactional}. Otherwise
-     * it is like {@link #signal(Connection, String, SagaSignal, Object)}.
+     * As {@link #signal(String, SagaSignal, Object)}, but demands a transaction.
      *
      * @throws IllegalStateException if this thread has no such transaction on the database of the sagas
      * @throws io.coordkit.txn.TxnException if a statement fails. Roll the transaction back then

@@ -27,6 +27,6 @@ class OrderService {
     public void place(String id, String customer) {
         jdbc.update("INSERT INTO orders VALUES (?, 'placed')", id);
         outbox.send("invoices", customer, Codec.text(), id);
-        sagas.startInTransaction(shipment, "shipment-" + id, id);
+        sagas.start(shipment, "shipment-" + id, id);
     }
 }

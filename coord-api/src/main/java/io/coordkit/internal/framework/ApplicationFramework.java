@@ -22,7 +22,7 @@ public interface ApplicationFramework {
     /** The message of {@link #requireNotEnded}. */
     String ENDED =
             "A message, a saga, a signal, a cancellation or the id of an inbox cannot be stored, because the connection's transaction"
-                    + " has ended. Give the listener the phase BEFORE_COMMIT, or REQUIRES_NEW";
+                    + " has ended. Make the call without a connection, or give the listener the phase BEFORE_COMMIT";
 
     /** Returns the framework for a component that the application has opened itself. */
     static ApplicationFramework onClassPath() {
@@ -121,6 +121,14 @@ public interface ApplicationFramework {
     /** Whether this thread runs the listeners of its ended transaction on the data source. */
     default boolean hasEnded(DataSource source) {
         return false;
+    }
+
+    /**
+     * Lets a listener begin a transaction without a second connection. Returns the connection that the ended transaction
+     * still holds, if {@link #run} can use it. Otherwise tries to give that connection back to its pool.
+     */
+    default Optional<Connection> takeEnded(DataSource source) {
+        return Optional.empty();
     }
 
     /**

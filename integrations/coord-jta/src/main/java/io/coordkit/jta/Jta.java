@@ -16,7 +16,7 @@ import javax.sql.DataSource;
  *
  * <p>Each step then runs in a new JTA transaction, which also contains Coordkit's record of that step. The same holds
  * for a {@link io.coordkit.txn.LocalWork} and its decision. {@code outbox.send}, {@code inbox.once} and
- * {@code sagas.startInTransaction} join the caller's transaction. Coordkit's other statements never join it. The main rules
+ * {@code sagas.start} join the caller's transaction. Coordkit's other statements never join it. The main rules
  * are in {@code docs/reference/your-code.md}. Stateless.
  *
  * <p>Hibernate flushes in an interposed synchronization. Coordkit's checks and timeouts cover such listeners only if

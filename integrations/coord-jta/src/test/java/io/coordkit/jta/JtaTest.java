@@ -88,7 +88,7 @@ class JtaTest {
             shop.kit.outbox().send(id, "key", EMPTY);
             shop.once(id, connection -> {});
             shop.kit.sagas().startInTransaction(JtaShop.CHECKOUT, id, id);
-            assertThat(shop.kit.sagas().find(id)).isEmpty();
+            assertThat(shop.kit.sagas().admin().show(id)).isEmpty();
             if (!commits) {
                 MANAGER.setRollbackOnly();
             }

@@ -403,7 +403,7 @@ abstract class JoiningContract {
         Saga<String> saga = saga(name, effects);
         assertAtomic(() -> around.accept(() -> {
             bank.kit.outbox().send(name, null, Codec.text(), "paid");
-            bank.kit.sagas().startInTransaction(saga, Bank.newId(), "paid");
+            bank.kit.sagas().start(saga, Bank.newId(), "paid");
             try {
                 bank.kit
                         .outbox()
@@ -529,10 +529,7 @@ abstract class JoiningContract {
     }
 
     @Test
-    void callsThatWouldCommitAlone_areRejected() {
-        Saga<String> saga = saga("alone", new CopyOnWriteArrayList<>());
-        assertThatThrownBy(() -> bank.transfer(0, () -> bank.kit.sagas().start(saga, "one", "")))
-                .hasMessageContaining("startInTransaction");
+    void inTransaction_isRejected_becauseItWouldCommitAlone() {
         assertThatThrownBy(() -> bank.transfer(0, () -> bank.kit.outbox().inTransaction(connection -> 1)))
                 .hasMessageContaining("would commit on its own");
     }

@@ -42,6 +42,7 @@ import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.event.TransactionPhase;
 import org.springframework.transaction.event.TransactionalEventListener;
 import org.springframework.transaction.event.TransactionalEventListenerFactory;
@@ -198,6 +199,39 @@ final class Shop implements AutoCloseable {
         TransactionTemplate template = new TransactionTemplate(context().getBean(PlatformTransactionManager.class));
         template.setPropagationBehavior(propagation);
         return template;
+    }
+
+    /** Runs code in a transaction that the application begins, with Spring or JTA. */
+    void inCallersTransaction(boolean commits, Runnable code) throws Exception {
+        if (jta == null) {
+            template(TransactionDefinition.PROPAGATION_REQUIRED).executeWithoutResult(status -> {
+                code.run();
+                if (!commits) {
+                    status.setRollbackOnly();
+                }
+            });
+            return;
+        }
+        JtaApplication.MANAGER.begin();
+        try {
+            code.run();
+            if (commits) {
+                JtaApplication.MANAGER.commit();
+            }
+        } finally {
+            if (JtaApplication.MANAGER.getTransaction() != null) {
+                JtaApplication.MANAGER.rollback();
+            }
+        }
+    }
+
+    /** Runs code in a listener of this thread's transaction, with Spring or JTA. */
+    void afterCommit(Runnable code) {
+        if (jta == null) {
+            context().publishEvent(new Sold(() -> {}, code));
+        } else {
+            JtaApplication.listen(() -> {}, code);
+        }
     }
 
     EntityManager entities() {

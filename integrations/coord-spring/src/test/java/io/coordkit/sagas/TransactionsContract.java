@@ -155,13 +155,13 @@ abstract class TransactionsContract extends RunningApplication {
     /** Spring still binds the connection then, and {@code @Transactional} joins the ended transaction. */
     @ParameterizedTest
     @ValueSource(booleans = {true, false})
-    void listenerOfAnEndedTransaction_needsANewOne(boolean commits) {
+    void listenerOfAnEndedTransaction_getsANewOne(boolean commits) {
         List<@Nullable Throwable> mistakes = new ArrayList<>();
         in(PROPAGATION_REQUIRED, status -> {
             TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
                 @Override
                 public void afterCommit() {
-                    assertRefused("transaction");
+                    assertOnlySendCommits();
                     assertEndedConnectionIsRefused();
                 }
 
@@ -169,7 +169,7 @@ abstract class TransactionsContract extends RunningApplication {
                 public void afterCompletion(int outcome) {
                     mistakes.add(catchThrowable(() -> {
                         assertEndedConnectionIsRefused();
-                        in(PROPAGATION_REQUIRED, joined -> assertRefused("transaction"));
+                        in(PROPAGATION_REQUIRED, joined -> assertOnlySendCommits());
                         in(PROPAGATION_REQUIRES_NEW, fresh -> sendAndStart("listener-" + commits));
                     }));
                 }
@@ -182,6 +182,14 @@ abstract class TransactionsContract extends RunningApplication {
         assertThat(mistakes).containsOnlyNulls();
         assertRuns("listener-" + commits);
         assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
+    }
+
+    private void assertOnlySendCommits() {
+        assertThat(outbox().admin().show(outbox().send("ended", null, new byte[0])))
+                .isPresent();
+        assertThatIllegalStateException()
+                .isThrownBy(() -> sagas().startInTransaction(checkout(), "ended", ""))
+                .withMessageContaining("no transaction");
     }
 
     private void assertEndedConnectionIsRefused() {

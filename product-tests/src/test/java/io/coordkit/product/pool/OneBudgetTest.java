@@ -296,9 +296,10 @@ class OneBudgetTest {
             CompletableFuture<Boolean> childHasEnded = new CompletableFuture<>();
             Saga<String> parent = saga(
                     "parent",
-                    connection -> assertThatCode(() -> childHasEnded.complete(setup.kit()
-                                    .sagas()
-                                    .start(PICK, "child", "book")
+                    // On the step's thread, the start would join its transaction.
+                    connection -> assertThatCode(() -> childHasEnded.complete(CompletableFuture.supplyAsync(
+                                            () -> setup.kit().sagas().start(PICK, "child", "book"))
+                                    .join()
                                     .await(Duration.ofSeconds(20))
                                     .state()
                                     .isFinished()))

@@ -105,14 +105,19 @@ class BegunInsideStepTest {
         return place;
     }
 
-    private void assertOneWarningOfEachKind(String... steps) {
-        for (String step : steps) {
-            assertThat(log.with("begins inside " + step))
-                    .extracting(line -> line.substring(0, line.indexOf('-')))
-                    .as(step)
-                    .containsExactlyInAnyOrder("Transaction 'tcc", "Transaction 'xa", "Saga 'saga");
+    /** A saga gets no warning in the steps whose transaction it joins. */
+    private void assertWarnings(String independent, String... joined) {
+        assertThat(kindsIn(independent)).containsExactlyInAnyOrder("Transaction 'tcc", "Transaction 'xa", "Saga 'saga");
+        for (String step : joined) {
+            assertThat(kindsIn(step)).as(step).containsExactlyInAnyOrder("Transaction 'tcc", "Transaction 'xa");
         }
-        assertThat(log.with("begins inside")).hasSize(3 * steps.length);
+        assertThat(log.with("begins inside")).hasSize(3 + 2 * joined.length);
+    }
+
+    private List<String> kindsIn(String step) {
+        return log.with("begins inside " + step).stream()
+                .map(line -> line.substring(0, line.indexOf('-')))
+                .toList();
     }
 
     @Test
@@ -142,7 +147,7 @@ class BegunInsideStepTest {
         }
 
         assertThat(places).contains("confirm", "cancel", "external confirm", "delivery");
-        assertOneWarningOfEachKind("the try of participant 'stock'", "the try of participant 'carrier'");
+        assertWarnings("the try of participant 'carrier'", "the try of participant 'stock'");
     }
 
     @Test
@@ -165,8 +170,7 @@ class BegunInsideStepTest {
         }
 
         assertThat(places).contains("pivot", "last");
-        assertOneWarningOfEachKind(
-                "the action of step 'local'", "the action of step 'external'", "the action of step 'remote'");
+        assertWarnings("the action of step 'external'", "the action of step 'local'", "the action of step 'remote'");
     }
 
     @Test
@@ -187,6 +191,6 @@ class BegunInsideStepTest {
             kit.awaitIdle(MAX_WAIT);
         }
 
-        assertOneWarningOfEachKind("the try of participant 'stock'");
+        assertWarnings("the try of participant 'stock'");
     }
 }

@@ -36,9 +36,9 @@ import org.jdbi.v3.core.Jdbi;
  *   <li>A write on a connection that was borrowed before the body is rejected, so call {@code run} outside
  *       {@code @Transactional}. Behind a {@code LazyConnectionDataSourceProxy}, that outer transaction may join
  *       instead, and then cannot use its connection after the body.
- *   <li>{@code outbox.send}, {@code inbox.once} and {@code sagas.startInTransaction} join if Coordkit uses the joining
- *       source or its pool, and may wait for the next poll. {@code outbox.inTransaction} and {@code sagas.start} are
- *       then rejected. Inside a transaction on the plain pool, the three calls join that one instead.
+ *   <li>{@code outbox.send}, {@code inbox.once} and the calls of sagas join if Coordkit uses the joining source or its
+ *       pool, and may wait for the next poll. {@code outbox.inTransaction} is then rejected. Inside a transaction on the
+ *       plain pool, these calls join that one instead.
  * </ul>
  *
  * @param name the name of this database. It must be the same at every startup, because the transaction log and the

@@ -163,16 +163,21 @@ final class OpenOutbox implements Outbox, ApplicationInbox, WorkGate.Owner, Heal
 
     private String write(String destination, @Nullable String key, String headers, byte[] message) {
         try {
-            Connection connection = transactions
-                    .callers()
-                    .current()
-                    .orElseThrow(() -> new IllegalStateException("outbox.send needs a transaction, but this thread has"
-                            + " none on the data source of the outbox. Pass a connection, or use outbox.inTransaction"
-                            + " or @Transactional with a transaction manager of that data source. With"
-                            + " spring.kafka.producer.transaction-id-prefix, Spring Boot may create only Kafka's manager."
-                            + " Then define one for the data source, and name it in @Transactional. With JTA, give"
-                            + " Coordkit Jta.dataSource(pool, transactionManager)"));
-            return write(connection, destination, key, headers, message);
+            Optional<Connection> open = transactions.callers().current();
+            if (open.isPresent()) {
+                return write(open.get(), destination, key, headers, message);
+            }
+            if (transactions.callers().hasEnded()) {
+                requireOpen();
+                return transactions.run(
+                        "outbox.send", local -> write(local.connection(), destination, key, headers, message));
+            }
+            throw new IllegalStateException("outbox.send needs a transaction, but this thread has"
+                    + " none on the data source of the outbox. Pass a connection, or use outbox.inTransaction"
+                    + " or @Transactional with a transaction manager of that data source. With"
+                    + " spring.kafka.producer.transaction-id-prefix, Spring Boot may create only Kafka's manager."
+                    + " Then define one for the data source, and name it in @Transactional. With JTA, give"
+                    + " Coordkit Jta.dataSource(pool, transactionManager)");
         } catch (SQLException e) {
             SqlFailureKind failure = SqlFailureKind.of(e);
             CoordException.Kind kind = failure == SqlFailureKind.LOST_CONNECTION

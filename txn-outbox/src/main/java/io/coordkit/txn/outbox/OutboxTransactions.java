@@ -10,8 +10,10 @@ import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.jdbc.internal.search.CallerConnections;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.txn.TxnException;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,12 +31,15 @@ record OutboxTransactions(UserCodeRunner runner, CallerTransactions callers, Wor
         return gate.enter().run(() -> REPEATS.run(attempt -> attempt(name, work)));
     }
 
-    /** A wrapper of the pool may prepare the connection for this thread's tenant. */
     private <T extends @Nullable Object> T attempt(String name, UserCodeRunner.Work<T> work) throws SQLException {
+        Optional<Connection> ended = callers.takeEnded();
+        if (ended.isPresent()) { // if each listener waited for a second connection, they could deadlock the pool
+            return runner.on(ended.get()).run(name, work);
+        }
         if (!runner.bypassesWrapper()) {
             return runner.run(name, work);
         }
-        try {
+        try { // the wrapper may prepare the connection for this thread's tenant
             return CallerConnections.withoutDeadline(runner.executor(), caller -> runner.run(name, work, caller));
         } catch (CallerConnections.WrongTables e) {
             throw new IllegalStateException(name + " is rejected, because " + e.reason);

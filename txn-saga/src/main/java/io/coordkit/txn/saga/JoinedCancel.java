@@ -19,9 +19,9 @@ record JoinedCancel(SagaEngine engine, RunHandle saga, String reason) {
     private static final Duration MAX_WAIT = Duration.ofSeconds(5);
     private static final Backoff WHILE_LOCKED = Backoff.forContention(Duration.ofMillis(2), Duration.ofMillis(100));
 
-    /** Returns whether this call has cancelled the saga. */
-    boolean in(Connection transaction) throws SQLException {
-        return engine.transactions.store(transaction, "The cancellation of saga '" + saga.id() + "'", sql -> {
+    /** Returns the saga as it was before. This call has cancelled it if it was cancellable. */
+    SagaRow in(Connection transaction) throws SQLException {
+        return engine.transactions.store(transaction, toString(), sql -> {
             try {
                 return store(sql, transaction);
             } catch (SQLException e) {
@@ -31,16 +31,22 @@ record JoinedCancel(SagaEngine engine, RunHandle saga, String reason) {
         });
     }
 
-    private boolean store(Statements sql, Connection transaction) throws SQLException {
+    private SagaRow store(Statements sql, Connection transaction) throws SQLException {
         SagaRow row = lockIfCancellable(sql);
         if (!row.isCancellable()) {
-            return false;
+            return row;
         }
         SagaChange change = new SagaChange(row).cancel(reason);
         engine.store.sagas().write(sql, change); // the lock excludes other changes
         engine.transactions.afterCommit(transaction, () -> engine.changed(change));
         engine.dispatcher.expectCommit();
-        return true;
+        engine.joined.stored(transaction, change.after);
+        return row;
+    }
+
+    @Override
+    public String toString() {
+        return "The cancellation of saga '" + saga.id() + "'";
     }
 
     /** A saga never becomes cancellable again. So a call that is too late need not wait for the lock. */

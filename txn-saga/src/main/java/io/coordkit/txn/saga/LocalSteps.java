@@ -19,6 +19,9 @@ final class LocalSteps {
     private static final SqlRetryPolicy AFTER_CONTENTION =
             new SqlRetryPolicy(Duration.ofSeconds(1), 3, SqlErrors::isContention);
 
+    /** The run of the saga whose step this thread is in. */
+    private static final ScopedValue<String> RUN = ScopedValue.newInstance();
+
     private final SagaTable table;
     private final UserCodeRunner runner;
 
@@ -45,7 +48,13 @@ final class LocalSteps {
 
     /** Returns the committed change. After a failure of the commit, it may be committed too. */
     SagaChange run(SagaRow row, Code code) throws SQLException {
-        return AFTER_CONTENTION.run(attempt -> runner.run(row.id(), local -> runIn(local, row, code)));
+        return ScopedValue.where(RUN, row.start.run())
+                .call(() -> AFTER_CONTENTION.run(attempt -> runner.run(row.id(), local -> runIn(local, row, code))));
+    }
+
+    /** Whether this thread is in a local step of this run. */
+    static boolean isInside(String run) {
+        return RUN.isBound() && RUN.get().equals(run);
     }
 
     private SagaChange runIn(LocalTransaction local, SagaRow row, Code code) throws SQLException {

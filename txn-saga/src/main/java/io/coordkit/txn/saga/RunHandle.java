@@ -3,12 +3,10 @@ package io.coordkit.txn.saga;
 import io.coordkit.internal.budget.BudgetPermit;
 import io.coordkit.internal.concurrent.Backoff;
 import io.coordkit.internal.logging.LogText;
-import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.saga.SagaRun;
 import io.coordkit.saga.SagaStatus;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.saga.internal.SagaNames;
-import io.coordkit.txn.TxnException;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -45,7 +43,7 @@ record RunHandle(
 
     private SagaRow read() {
         engine.requireOpen();
-        return requireSame(engine.store.find(id));
+        return requireSame(engine.store.find(id).or(() -> engine.joined.uncommitted(id)));
     }
 
     /** Throws an {@link IllegalStateException} unless the row is that of this run. */
@@ -67,6 +65,9 @@ record RunHandle(
         if (maxWait.isNegative()) {
             throw new IllegalArgumentException("maxWait must not be negative, was " + maxWait);
         }
+        if (!maxWait.isZero() && engine.joined.uncommitted(id).isPresent()) {
+            return Optional.of(read()).filter(RunHandle::hasStopped).orElseThrow(this::waitsForItself);
+        }
         long end = System.nanoTime() + (maxWait.compareTo(MAX_WAIT) < 0 ? maxWait : MAX_WAIT).toNanos();
         Semaphore stopped = new Semaphore(0);
         engine.reports.addWaiter(run, stopped);
@@ -76,7 +77,7 @@ record RunHandle(
                 Optional<SagaRow> here = polls == 1 && !maxWait.isZero() ? known() : Optional.empty();
                 SagaRow row = here.orElseGet(this::status);
                 long left = end - System.nanoTime();
-                if (row.state.isFinished() || row.needsAttention() || (left <= 0 && here.isEmpty())) {
+                if (hasStopped(row) || (left <= 0 && here.isEmpty())) {
                     return row;
                 }
                 Duration pause = engine.running.containsKey(run) ? POLLS.longest() : POLLS.after(polls);
@@ -88,6 +89,17 @@ record RunHandle(
         }
     }
 
+    private static boolean hasStopped(SagaRow row) {
+        return row.state.isFinished() || row.needsAttention();
+    }
+
+    private IllegalStateException waitsForItself() {
+        return new IllegalStateException(
+                "This thread cannot wait for saga '" + id + "', because its open transaction has"
+                        + " started, signalled or cancelled that saga, which continues only after the commit. Wait after the"
+                        + " transaction has ended, for example outside of @Transactional");
+    }
+
     @Override
     public <R> Optional<R> result(SagaStep<?, R> step) {
         return new StoredVersion(status(), engine.registered).result(step);
@@ -95,8 +107,26 @@ record RunHandle(
 
     @Override
     public boolean cancel(String reason) {
+        JoinedCancel joined = joinedCancel(reason);
+        if (LocalSteps.isInside(run)) { // the cancellation rolls this step back, so it cannot commit with it
+            return cancelAlone(reason);
+        }
+        return engine.joined.joinOr(
+                joined.toString(),
+                transaction -> {
+                    SagaRow before = joined.in(transaction);
+                    return before.isCancellable() || !before.cause.isEmpty();
+                },
+                () -> cancelAlone(reason));
+    }
+
+    private JoinedCancel joinedCancel(String reason) {
         SagaNames.text("reason", reason);
         engine.requireOpen();
+        return new JoinedCancel(engine, this, reason);
+    }
+
+    private boolean cancelAlone(String reason) {
         Optional<SagaChange> stored = engine.store.change(
                 id,
                 row -> isSame(row) && row.isCancellable()
@@ -108,25 +138,20 @@ record RunHandle(
 
     @Override
     public boolean cancel(Connection transaction, String reason) throws SQLException {
-        SagaNames.text("reason", reason);
-        engine.requireOpen();
-        return new JoinedCancel(engine, this, reason).in(transaction);
+        return joinedCancel(reason).in(transaction).isCancellable();
     }
 
     @Override
     public boolean cancelInTransaction(String reason) {
-        try {
-            return cancel(engine.currentTransaction("Saga '" + id + "' cannot be cancelled", "cancel"), reason);
-        } catch (SQLException e) {
-            throw new TxnException(
-                    "The cancellation of saga '" + id + "' could not be stored: " + SqlFailureKind.reason(e)
-                            + ". Roll the transaction back",
-                    e);
-        }
+        JoinedCancel joined = joinedCancel(reason);
+        return engine.joined.demand(joined.toString(), joined::in).isCancellable();
     }
 
     @Override
     public void endWait(String step) throws InterruptedException {
+        if (engine.joined.uncommitted(id).isPresent()) {
+            throw waitsForItself();
+        }
         long end = System.nanoTime() + MAX_ARRIVAL.toNanos();
         for (int polls = 1; ; polls++) {
             SagaRow seen = read();

@@ -16,7 +16,6 @@ import io.coordkit.jdbc.internal.runner.CallerTransactions;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.saga.Saga;
-import java.sql.Connection;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.HexFormat;
@@ -50,6 +49,7 @@ final class SagaEngine {
     final LocalSteps localSteps;
     final UserCodeRunner runner;
     final CallerTransactions transactions;
+    final JoinedCalls joined;
     final HookRunner hook;
     final WorkGate gate = WorkGate.forStartedWork("The engine of the sagas");
     final SagaDispatcher dispatcher;
@@ -78,6 +78,7 @@ final class SagaEngine {
         this.reports = new SagaReports(observer);
         this.runner = new UserCodeRunner(store.client(), options.framework());
         this.transactions = new CallerTransactions(runner, store.dialect());
+        this.joined = new JoinedCalls(store.client(), transactions);
         this.hook = store.client().hook();
         this.localSteps = new LocalSteps(store.sagas(), runner);
         this.dispatcher = new SagaDispatcher(this, store, options.pollInterval());
@@ -188,21 +189,6 @@ final class SagaEngine {
         } else if (!change.after.isOwned()) {
             dispatcher.wakeIn(change.dueInMs);
         }
-    }
-
-    /**
-     * Returns the connection of this thread's transaction.
-     *
-     * @param refusal begins the message if there is none
-     * @param method the method that takes a connection instead
-     */
-    Connection currentTransaction(String refusal, String method) {
-        return transactions
-                .current()
-                .orElseThrow(() -> new IllegalStateException(refusal
-                        + ", because this thread has no transaction on the data source of the sagas. Begin one, or call "
-                        + method
-                        + "(connection, ...). With JTA, give Coordkit Jta.dataSource(pool, transactionManager)"));
     }
 
     boolean isClosed() {

@@ -11,6 +11,7 @@ import io.coordkit.txn.internal.ExactReader;
 import io.coordkit.txn.internal.TxnCommands;
 import java.io.IOException;
 import java.sql.SQLException;
+import java.util.Objects;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
@@ -31,6 +32,7 @@ final class SentSignal {
     private volatile SagaQueues.@Nullable Candidate waiter;
 
     private volatile Hint hint = Hint.NONE;
+    private @Nullable SagaRow receiver;
 
     <V> SentSignal(SagaEngine engine, String id, SagaSignal<V> signal, V value) {
         engine.requireOpen();
@@ -172,6 +174,7 @@ final class SentSignal {
     }
 
     private boolean fill(Statements sql, SagaRow saga, int step) throws SQLException {
+        receiver = saga;
         hint = engine.hintFor(saga);
         waiter = saga.stepNo == step && !saga.isOwned() && saga.attention.takesSignals()
                 ? new SagaQueues.Candidate(id, saga.start.run(), saga.epoch, saga.start.plan(), step, "", 0)
@@ -197,6 +200,11 @@ final class SentSignal {
                     + " one only if it stands for another event: " + TxnCommands.saga("show", id, "--data"));
         }
         return SignalOutcome.DIFFERENT;
+    }
+
+    /** The saga that has accepted this signal. */
+    SagaRow receiver() {
+        return Objects.requireNonNull(receiver);
     }
 
     /** Call this after the commit of an accepted signal. It only saves time, because scans find the signal too. */

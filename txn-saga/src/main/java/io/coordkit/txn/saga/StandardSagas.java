@@ -1,8 +1,6 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.internal.WorkGate;
-import io.coordkit.internal.logging.LogText;
-import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.claims.ServiceClaims;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaAdmin;
@@ -12,7 +10,6 @@ import io.coordkit.saga.Sagas;
 import io.coordkit.saga.SignalOutcome;
 import io.coordkit.saga.internal.SagaNames;
 import io.coordkit.txn.Payload;
-import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.participant.UndoableStep;
 import io.coordkit.txn.internal.PayloadChecks;
 import java.sql.Connection;
@@ -49,8 +46,14 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     public <I> SagaRun start(Saga<I> definition, String id, I input) {
         RegisteredDefinition<?> registered = definitionOf(definition);
         SagaRow row = newRow(registered, definition, id, input);
-        engine.transactions.requireNoJoinedBody("sagas.start", "Call startInTransaction");
-        insideSteps.began("Saga", id);
+        return engine.joined.joinOr(
+                startOf(id),
+                transaction -> startAndWake(transaction, row, input),
+                () -> startAlone(registered, row, input));
+    }
+
+    private SagaRun startAlone(RegisteredDefinition<?> registered, SagaRow row, Object input) {
+        insideSteps.began("Saga", row.id());
         StepPool pool = registered.pools().get(0);
         if (!pool.tryEnter(false)) {
             SagaRun waiting = handle(row, input, engine.store.insert(row), null);
@@ -76,32 +79,32 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
 
     @Override
     public <I> SagaRun start(Connection transaction, Saga<I> definition, String id, I input) throws SQLException {
-        SagaRun run = startIn(transaction, definition, id, input);
+        SagaRun run = startIn(transaction, newRow(definitionOf(definition), definition, id, input), input);
         engine.dispatcher.expectCommit();
         return run;
     }
 
     @Override
     public <I> SagaRun startInTransaction(Saga<I> definition, String id, I input) {
-        try {
-            Connection current = engine.currentTransaction(
-                    "Saga '" + LogText.brief(LogText.excerpt(id)) + "' cannot start", "start");
-            SagaRun run = startIn(current, definition, id, input);
-            engine.transactions.afterCommit(current, engine.dispatcher::wake);
-            return run;
-        } catch (SQLException e) {
-            throw new TxnException(
-                    "Saga '" + id + "' could not be stored: " + SqlFailureKind.reason(e)
-                            + ". Roll the transaction back",
-                    e);
-        }
+        SagaRow row = newRow(definitionOf(definition), definition, id, input);
+        return engine.joined.demand(startOf(id), transaction -> startAndWake(transaction, row, input));
     }
 
-    private <I> SagaRun startIn(Connection transaction, Saga<I> definition, String id, I input) throws SQLException {
-        SagaRow row = newRow(definitionOf(definition), definition, id, input);
+    private SagaRun startAndWake(Connection transaction, SagaRow row, Object input) throws SQLException {
+        SagaRun run = startIn(transaction, row, input);
+        engine.transactions.afterCommit(transaction, engine.dispatcher::wake);
+        return run;
+    }
+
+    private SagaRun startIn(Connection transaction, SagaRow row, Object input) throws SQLException {
         SagaRow stored = engine.transactions.store(
-                transaction, "The start of saga '" + id + "'", sql -> engine.store.insertForCaller(sql, row));
+                transaction, startOf(row.id()), sql -> engine.store.insertForCaller(sql, row));
+        engine.joined.stored(transaction, stored);
         return handle(row, input, stored, null);
+    }
+
+    private static String startOf(String id) {
+        return "The start of saga '" + id + "'";
     }
 
     private RegisteredDefinition<?> definitionOf(Saga<?> definition) {
@@ -136,6 +139,11 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     @Override
     public <V> SignalOutcome signal(String id, SagaSignal<V> signal, V value) {
         SentSignal sent = new SentSignal(engine, id, signal, value);
+        return engine.joined.joinOr(
+                sent.toString(), transaction -> signalIn(transaction, sent), () -> signalAlone(sent));
+    }
+
+    private SignalOutcome signalAlone(SentSignal sent) {
         SignalOutcome outcome = engine.store.call(sent::store);
         if (outcome.equals(SignalOutcome.ACCEPTED)) {
             sent.wakeSaga();
@@ -156,18 +164,14 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     @Override
     public <V> SignalOutcome signalInTransaction(String id, SagaSignal<V> signal, V value) {
         SentSignal sent = new SentSignal(engine, id, signal, value);
-        try {
-            return signalIn(engine.currentTransaction(sent + " cannot be sent", "signal"), sent);
-        } catch (SQLException e) {
-            throw new TxnException(
-                    sent + " could not be stored: " + SqlFailureKind.reason(e) + ". Roll the transaction back", e);
-        }
+        return engine.joined.demand(sent.toString(), transaction -> signalIn(transaction, sent));
     }
 
     private SignalOutcome signalIn(Connection transaction, SentSignal sent) throws SQLException {
         SignalOutcome outcome = engine.transactions.store(transaction, sent.toString(), sent::storeForCaller);
         if (outcome.equals(SignalOutcome.ACCEPTED)) {
             engine.transactions.afterCommit(transaction, sent::wakeSaga);
+            engine.joined.stored(transaction, sent.receiver());
         }
         return outcome;
     }
@@ -175,7 +179,10 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     @Override
     public Optional<SagaRun> find(String id) {
         engine.requireOpen();
-        return engine.store.find(SagaNames.id(id)).map(this::handle);
+        return engine.store
+                .find(SagaNames.id(id))
+                .or(() -> engine.joined.uncommitted(id))
+                .map(this::handle);
     }
 
     @Override

@@ -57,8 +57,11 @@ public final class SqlExecutor {
     private final StatementTimeouts limits;
     private final AtomicReference<@Nullable Reservation> reservation;
 
+    /** Takes the place of the pool, unless it is null. */
+    private final @Nullable Connection ofCaller;
+
     SqlExecutor(ConnectionBorrower connections, String database, ConnectionUse use, StatementTimeouts limits) {
-        this(connections, database, use, limits, new AtomicReference<>());
+        this(connections, database, use, limits, new AtomicReference<>(), null);
     }
 
     private SqlExecutor(
@@ -66,7 +69,9 @@ public final class SqlExecutor {
             String database,
             ConnectionUse use,
             StatementTimeouts limits,
-            AtomicReference<@Nullable Reservation> reservation) {
+            AtomicReference<@Nullable Reservation> reservation,
+            @Nullable Connection ofCaller) {
+        this.ofCaller = ofCaller;
         this.reservation = reservation;
         this.connections = connections;
         this.database = database;
@@ -76,7 +81,12 @@ public final class SqlExecutor {
 
     /** Returns an executor with other limits, which shares the reserved connection of this one. */
     public SqlExecutor with(StatementTimeouts others) {
-        return new SqlExecutor(connections, database, use, others, reservation);
+        return new SqlExecutor(connections, database, use, others, reservation, ofCaller);
+    }
+
+    /** Returns an executor for this thread, which borrows nothing. The connection has no transaction, and stays open. */
+    public SqlExecutor on(Connection idle) {
+        return new SqlExecutor(connections, database, use, limits, reservation, idle);
     }
 
     /**
@@ -181,6 +191,9 @@ public final class SqlExecutor {
     }
 
     public SqlSession open(Choice choice) throws SQLException {
+        if (ofCaller != null) {
+            return connections.prepare(RawConnection.ofCaller(ofCaller), limits).neverInBackground();
+        }
         SqlSession session = connections.open(choice, reserved(), limits);
         keep(session);
         return session;

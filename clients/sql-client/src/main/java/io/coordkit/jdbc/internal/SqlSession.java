@@ -34,6 +34,7 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
     private boolean hasEnded;
     private boolean runsUserCode;
     private boolean isClosed;
+    private boolean isOfCaller;
     private @Nullable ConnectionBudget ofBackgroundReturn;
 
     /** What is known about the connection, from the best to the worst. */
@@ -197,9 +198,18 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
      * because switching auto-commit on would commit it later.
      */
     public void mayReturnInBackground(ConnectionBudget budget) {
-        if (dialect().sendsAutoCommit() && state.hasChangedAutoCommit() && owner.lendsPlainConnections()) {
+        if (!isOfCaller
+                && dialect().sendsAutoCommit()
+                && state.hasChangedAutoCommit()
+                && owner.lendsPlainConnections()) {
             ofBackgroundReturn = budget;
         }
+    }
+
+    /** For a connection that its caller uses again as soon as the session is closed. */
+    SqlSession neverInBackground() {
+        isOfCaller = true;
+        return this;
     }
 
     /** Gives the connection back as it came. */

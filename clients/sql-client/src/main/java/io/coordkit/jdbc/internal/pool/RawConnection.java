@@ -28,6 +28,11 @@ public record RawConnection(Connection connection, @Nullable ReservedConnection 
         }
     }
 
+    /** A connection that its caller closes. It goes back to a place from which nobody takes it. */
+    public static RawConnection ofCaller(Connection connection) throws SQLException {
+        return new RawConnection(connection, new ReservedConnection(), connection.getNetworkTimeout());
+    }
+
     private static RawConnection borrow(DataSource source) throws SQLException {
         Connection connection = source.getConnection();
         try {

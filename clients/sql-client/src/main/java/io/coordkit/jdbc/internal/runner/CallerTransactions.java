@@ -66,6 +66,22 @@ public final class CallerTransactions {
         return framework.hasEnded(source);
     }
 
+    /**
+     * Returns the connection that this thread's ended transaction still holds; see {@link ApplicationFramework#takeEnded}.
+     * Commits what listeners have written there, as the return to auto-commit would.
+     */
+    public Optional<Connection> takeEnded() throws SQLException {
+        Optional<Connection> ended = framework
+                .takeEnded(source)
+                .map(held -> LocalTransaction.of(held)
+                        .map(local -> local.sql().connection())
+                        .orElse(held));
+        if (ended.isPresent() && !ended.get().getAutoCommit()) {
+            ended.get().commit();
+        }
+        return ended;
+    }
+
     /** Rejects a call that commits on its own, if the data source joins a two-phase body on this thread. */
     public void requireNoJoinedBody(String call, String remedy) {
         Optional<OwnTransaction> body = TransactionScope.bodies()

@@ -11,6 +11,7 @@ import io.coordkit.jdbc.internal.choice.Facts;
 import io.coordkit.jdbc.internal.pool.ConnectionUse;
 import io.coordkit.jdbc.internal.search.CallerConnections;
 import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -43,19 +44,26 @@ public final class UserCodeRunner {
         this(
                 client,
                 client.framework().orElse(framework),
-                client.sqlExecutor(ConnectionUse.USER_CODE, StatementTimeouts.MINUTE));
+                client.sqlExecutor(ConnectionUse.USER_CODE, StatementTimeouts.MINUTE),
+                new LateRouting(client));
     }
 
-    private UserCodeRunner(SqlClient client, ApplicationFramework framework, SqlExecutor executor) {
+    private UserCodeRunner(
+            SqlClient client, ApplicationFramework framework, SqlExecutor executor, LateRouting routing) {
         this.client = client;
         this.framework = framework;
         this.executor = executor;
-        this.routing = new LateRouting(client);
+        this.routing = routing;
     }
 
     /** Returns a runner for work without the application's code. It opens no session, and so needs no tenant. */
     public UserCodeRunner withoutFramework() {
-        return new UserCodeRunner(client, new ApplicationFramework() {}, executor);
+        return new UserCodeRunner(client, new ApplicationFramework() {}, executor, routing);
+    }
+
+    /** Returns a runner that uses the caller's connection; see {@link SqlExecutor#on}. */
+    public UserCodeRunner on(Connection idle) {
+        return new UserCodeRunner(client, framework, executor.on(idle), routing);
     }
 
     /** Coordkit's statements, and the application's code between them. */

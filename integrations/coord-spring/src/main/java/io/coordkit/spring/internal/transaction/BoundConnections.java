@@ -79,7 +79,30 @@ final class BoundConnections {
     }
 
     static boolean hasEnded(DataSource source) {
-        return endedHolder(source) != null;
+        return endedHolder(source) != null || isAfterCompletion();
+    }
+
+    /** Holds for any manager, also for that of JTA, which binds no connection. */
+    private static boolean isAfterCompletion() {
+        return TransactionSynchronizationManager.isActualTransactionActive()
+                && !TransactionSynchronizationManager.isSynchronizationActive();
+    }
+
+    /** See {@link ApplicationFramework#takeEnded}. The connection of a read-only transaction may lead to a replica. */
+    static Optional<Connection> takeEnded(DataSource source, boolean managerKeepsOwn) {
+        ConnectionHolder holder = endedHolder(source);
+        if (holder == null || TransactionSynchronizationManager.isCurrentTransactionReadOnly()) {
+            return Optional.empty();
+        }
+        if (!managerKeepsOwn) {
+            return Optional.of(holder.getConnection());
+        }
+        if (isAfterCompletion()) {
+            BoundHandles.returnIdleConnections();
+            holder.requested();
+            holder.released(); // the holder now asks the session again
+        }
+        return Optional.empty();
     }
 
     static void requireNotEnded(DataSource source, Connection connection) {

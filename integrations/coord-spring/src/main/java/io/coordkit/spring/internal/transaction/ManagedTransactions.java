@@ -130,6 +130,11 @@ public final class ManagedTransactions {
         return DataSourceKeys.target(manager) instanceof DataSourceTransactionManager;
     }
 
+    /** Whether the manager can never begin on a connection of Coordkit. */
+    boolean keepsOwnConnection() {
+        return !isOnlyJdbc() && sessions.isEmpty();
+    }
+
     /** The keys under which the manager binds its resources. */
     Stream<Object> keys() {
         return manager instanceof ResourceTransactionManager known
@@ -181,7 +186,7 @@ public final class ManagedTransactions {
     private boolean execute(
             DataSource ofPart, ApplicationFramework.Transaction transaction, OuterTransactions outer, boolean isLent)
             throws SQLException {
-        StepSynchronization step = new StepSynchronization(transaction);
+        StepSynchronization step = new StepSynchronization(transaction, !isOnlyJdbc());
         try (BoundResources duringWork = new BoundResources()) {
             template(manager)
                     .executeWithoutResult(status -> step.run(status, () -> {

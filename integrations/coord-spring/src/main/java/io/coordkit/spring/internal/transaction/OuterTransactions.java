@@ -90,7 +90,7 @@ final class OuterTransactions implements AutoCloseable {
     }
 
     /** As {@link #hideAll}, for local work. */
-    static ApplicationFramework.Suspension suspendAll(DataSource source, Optional<ManagedTransactions> manager) {
+    static ApplicationFramework.Suspension suspendAll(Optional<ManagedTransactions> manager) {
         OuterTransactions outer = hideAll();
         Collection<Object> bound = outer.bound;
         List<CallerEntities> entities;

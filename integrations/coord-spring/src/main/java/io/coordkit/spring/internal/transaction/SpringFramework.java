@@ -81,9 +81,7 @@ public class SpringFramework implements ApplicationFramework {
 
     @Override
     public Suspension suspend(DataSource source) {
-        return HAS_JDBC
-                ? OuterTransactions.suspendAll(source, managerOf(source))
-                : ApplicationFramework.super.suspend(source);
+        return HAS_JDBC ? OuterTransactions.suspendAll(managerOf(source)) : ApplicationFramework.super.suspend(source);
     }
 
     @Override
@@ -113,6 +111,17 @@ public class SpringFramework implements ApplicationFramework {
     @Override
     public boolean hasEnded(DataSource source) {
         return HAS_JDBC && BoundConnections.hasEnded(source);
+    }
+
+    @Override
+    public Optional<Connection> takeEnded(DataSource source) {
+        return hasEnded(source)
+                ? BoundConnections.takeEnded(
+                        source,
+                        managerOf(source)
+                                .filter(ManagedTransactions::keepsOwnConnection)
+                                .isPresent())
+                : Optional.empty();
     }
 
     @Override

@@ -16,10 +16,13 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 final class StepSynchronization {
     private final ApplicationFramework.Transaction transaction;
+    private final boolean flushes;
     private boolean hasWorked;
     private @Nullable Exception failure;
 
-    StepSynchronization(ApplicationFramework.Transaction transaction) {
+    /** @param flushes false for a manager of JDBC, whose flush fails if the code has read with JPA in another database */
+    StepSynchronization(ApplicationFramework.Transaction transaction, boolean flushes) {
+        this.flushes = flushes;
         this.transaction = transaction;
     }
 
@@ -43,7 +46,9 @@ final class StepSynchronization {
             public void beforeCommit(boolean readOnly) {
                 remembering(() -> {
                     requireUnmarked(status);
-                    status.flush();
+                    if (flushes) {
+                        status.flush();
+                    }
                     transaction.beforeCommit();
                 });
             }
