@@ -21,9 +21,9 @@ public interface JoiningSource extends DataSource {
     /** Returns a wrapper that rejects writes in any two-phase body that begins later. */
     Connection guarded(Connection connection);
 
-    /** Returns the pool of a joining source, and any other source itself. */
+    /** Returns the pool of a joining source, and any other source itself, both without the proxy of a watch. */
     static DataSource poolOf(DataSource source) {
-        return source instanceof JoiningSource joining ? joining.pool() : source;
+        return source instanceof JoiningSource joining ? joining.pool() : WatchedSource.bare(source);
     }
 
     /** Returns the joining source that the source is, or to which it now leads. */

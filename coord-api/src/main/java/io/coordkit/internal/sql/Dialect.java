@@ -345,6 +345,9 @@ public interface Dialect {
      */
     boolean startsSnapshotAtFirstRead();
 
+    /** The statement that commits, and continues in a new transaction with the same isolation level. */
+    String commitAndChain();
+
     /** One entry for each column of each unique key. The name of the primary key begins with {@code PRIMARY}. */
     List<KeyColumn> uniqueKeys(Statements sql, QualifiedTable table) throws SQLException;
 

@@ -555,4 +555,9 @@ enum H2Dialect implements Dialect {
     public boolean startsSnapshotAtFirstRead() {
         return false;
     }
+
+    @Override
+    public String commitAndChain() {
+        return "COMMIT";
+    }
 }

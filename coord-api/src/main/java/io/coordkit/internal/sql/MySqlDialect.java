@@ -630,6 +630,11 @@ enum MySqlDialect implements Dialect {
         return true;
     }
 
+    @Override
+    public String commitAndChain() {
+        return "COMMIT AND CHAIN";
+    }
+
     /** A key may cover only the beginning of a text. It then rejects different texts that begin alike. */
     @Override
     public List<KeyColumn> uniqueKeys(Statements sql, QualifiedTable table) throws SQLException {

@@ -684,4 +684,9 @@ enum PostgreSqlDialect implements Dialect {
     public boolean startsSnapshotAtFirstRead() {
         return false;
     }
+
+    @Override
+    public String commitAndChain() {
+        return "COMMIT AND CHAIN";
+    }
 }

@@ -137,7 +137,7 @@ final class ApplicationClients {
          */
         static Object unwrapped(Object client, boolean isJoining) {
             boolean isForTransactions = client instanceof TransactionAwareDataSourceProxy
-                    || (!isJoining && client.getClass() == LazyConnectionDataSourceProxy.class);
+                    || (!isJoining && ClassUtils.getUserClass(client) == LazyConnectionDataSourceProxy.class);
             DataSource target = isForTransactions ? ((DelegatingDataSource) client).getTargetDataSource() : null;
             return target == null ? client : unwrapped(target, isJoining);
         }

@@ -1,5 +1,7 @@
 package io.coordkit.spring;
 
+import io.coordkit.internal.framework.WatchedSource;
+import io.coordkit.internal.snapshot.SnapshotWatch;
 import io.coordkit.lock.FencedLock;
 import java.sql.Array;
 import java.sql.CallableStatement;
@@ -10,12 +12,15 @@ import java.sql.ResultSet;
 import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aot.hint.ExecutableMode;
 import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.aot.hint.TypeReference;
+import org.springframework.core.InfrastructureProxy;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -52,6 +57,13 @@ final class NativeHints implements RuntimeHintsRegistrar {
     public void registerHints(RuntimeHints hints, @Nullable ClassLoader classLoader) {
         hints.resources().registerPattern("io/coordkit/**/*.lua").registerPattern("io/coordkit/**/*.sql");
         PROXIES.forEach(type -> hints.proxies().registerJdkProxy(type));
+        hints.proxies()
+                .registerJdkProxy(Connection.class, SnapshotWatch.Watched.class)
+                .registerJdkProxy(AopProxyUtils.completeJdkProxyInterfaces(
+                        DataSource.class, WatchedSource.class, InfrastructureProxy.class));
+        hints.reflection()
+                .registerTypeIfPresent(
+                        classLoader, "org.mybatis.spring.SqlSessionHolder", MemberCategory.INVOKE_PUBLIC_METHODS);
         if (ClassUtils.isPresent(DistributedLockProxy.DISTRIBUTED_LOCK, classLoader)) {
             hints.proxies()
                     .registerJdkProxy(

@@ -49,6 +49,7 @@ class InternalPackagesTest {
             modules("txn-core").mayUse("jdbc.internal.search"),
             modules("txn-saga txn-outbox").mayUse("jdbc.internal.claims"),
             modules("txn-2pc").mayUse("jdbc.internal.xa"),
+            modules("sql-client txn-2pc coord-spring").mayUse("internal.snapshot"),
             modules("txn-saga").mayUse("saga.internal"),
             modules("txn-outbox").mayUse("outbox.internal"),
             modules("txn-grpc txn-http").mayUse("internal.server internal.tls outbox.internal"),

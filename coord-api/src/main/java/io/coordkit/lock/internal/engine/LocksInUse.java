@@ -42,6 +42,11 @@ public final class LocksInUse {
         return mine == null ? Optional.empty() : mine.firstAfter(time);
     }
 
+    /** Whether this thread's code works under any lock. */
+    public static boolean any() {
+        return grantedAfter(System.nanoTime() - Long.MAX_VALUE / 2).isPresent();
+    }
+
     private synchronized Optional<String> firstAfter(long time) {
         if (holds.isEmpty() || latestGrant - time <= 0) {
             return Optional.empty();

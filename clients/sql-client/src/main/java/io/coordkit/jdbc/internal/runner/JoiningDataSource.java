@@ -4,6 +4,7 @@ import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.framework.JoiningSource;
 import io.coordkit.internal.framework.OwnTransaction;
 import io.coordkit.internal.framework.TransactionScope;
+import io.coordkit.internal.snapshot.SnapshotWatch;
 import io.coordkit.internal.sql.WatchedConnection;
 import io.coordkit.jdbc.internal.pool.PoolWrapper;
 import java.sql.Connection;
@@ -46,7 +47,9 @@ final class JoiningDataSource extends PoolWrapper implements JoiningSource {
     }
 
     private Connection ofPool(Connection connection) {
-        return TransactionScope.isOfCoordkit() ? connection : guarded(connection, null);
+        return TransactionScope.isOfCoordkit()
+                ? connection
+                : guarded(SnapshotWatch.ofApplication(() -> false).on(connection), null);
     }
 
     @Override

@@ -1,6 +1,7 @@
 package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.snapshot.SnapshotWatch;
 import io.coordkit.internal.sql.RowUpdate;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.FrameworkConnectionTimeout;
@@ -28,6 +29,7 @@ public final class LocalTransaction {
 
     private final Statements sql;
     private final CommitBlocker blocker;
+    private final Connection watched;
     private final RestrictedConnection shared;
     private final TransactionEnd end = new TransactionEnd();
     private final List<Mark> marks = new ArrayList<>(1);
@@ -65,7 +67,8 @@ public final class LocalTransaction {
                 mark.set(sql, inDoubt);
             }
         });
-        this.shared = new RestrictedConnection(sql.connection(), blocker, this, true);
+        this.watched = SnapshotWatch.onLent(sql.connection(), true);
+        this.shared = new RestrictedConnection(watched, blocker, this, true);
         this.attempts = new MethodAttempts(sql, blocker);
     }
 
@@ -188,7 +191,7 @@ public final class LocalTransaction {
 
     /** Runs code on a connection of which nothing works after its return. Then checks as {@link #requireNotRolledBack}. */
     public <T> T lend(Code<T> code) throws SQLException {
-        RestrictedConnection lent = new RestrictedConnection(sql.connection(), blocker, this, false);
+        RestrictedConnection lent = new RestrictedConnection(watched, blocker, this, false);
         T result;
         try {
             result = code.run(lent.connection());

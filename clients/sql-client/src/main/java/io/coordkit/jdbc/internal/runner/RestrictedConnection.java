@@ -1,6 +1,7 @@
 package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.logging.Causes;
+import io.coordkit.internal.snapshot.SnapshotWatch;
 import io.coordkit.internal.sql.WatchedConnection;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;
@@ -247,7 +248,7 @@ public final class RestrictedConnection {
         private boolean offers(Object proxy, Class<?> type) throws SQLException {
             return type.isInstance(proxy)
                     || type.isInstance(owner)
-                    || (showsDriver
+                    || (showsDriver || SnapshotWatch.isOwnType(type)
                             ? ((Wrapper) target).isWrapperFor(type)
                             : target instanceof Connection && driver.offers(type));
         }
@@ -259,7 +260,7 @@ public final class RestrictedConnection {
             if (owner != null && type.isInstance(owner)) {
                 return owner;
             }
-            if (showsDriver) {
+            if (showsDriver || SnapshotWatch.isOwnType(type)) {
                 return ((Wrapper) target).unwrap(type);
             }
             if (!offers(proxy, type)) {

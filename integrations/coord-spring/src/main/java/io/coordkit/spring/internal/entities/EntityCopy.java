@@ -75,6 +75,12 @@ final class EntityCopy {
         return List.copyOf(copies.values());
     }
 
+    /** Knows none of the entity's collections, so it only serves {@link #detach}. */
+    static EntityCopy of(SessionImplementor session, Object entity) {
+        return new EntityCopy(
+                session, entity, session.getPersistenceContextInternal().getEntry(entity));
+    }
+
     static Set<Object> identitySet() {
         return Collections.newSetFromMap(new IdentityHashMap<>());
     }
@@ -102,7 +108,7 @@ final class EntityCopy {
         return PropertyChanges.unsaved(session, entity, context.getEntry(entity));
     }
 
-    private static boolean isChanged(PersistentCollection<?> collection, CollectionEntry known) {
+    static boolean isChanged(PersistentCollection<?> collection, CollectionEntry known) {
         CollectionPersister role = known.getLoadedPersister();
         return collection.isDirty()
                 || (collection.wasInitialized() && role.isMutable() && !collection.equalsSnapshot(role));

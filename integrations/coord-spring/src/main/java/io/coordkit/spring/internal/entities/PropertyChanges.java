@@ -80,7 +80,7 @@ final class PropertyChanges {
     }
 
     /** After a write, the loaded state has the value that the session has sent. A column may round or pad that. */
-    private static boolean isStoredAs(Object sent, Object row) {
+    static boolean isStoredAs(Object sent, Object row) {
         if (sent instanceof BigDecimal exact && row instanceof BigDecimal stored) {
             return exact.setScale(stored.scale(), RoundingMode.HALF_UP).compareTo(stored) == 0;
         }

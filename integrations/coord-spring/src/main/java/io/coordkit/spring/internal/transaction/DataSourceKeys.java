@@ -1,6 +1,7 @@
 package io.coordkit.spring.internal.transaction;
 
 import io.coordkit.internal.framework.JoiningSource;
+import io.coordkit.internal.framework.WatchedSource;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.util.Objects;
@@ -21,7 +22,7 @@ final class DataSourceKeys {
     static DataSource of(DataSource source) {
         DataSource target =
                 source instanceof TransactionAwareDataSourceProxy proxy ? proxy.getTargetDataSource() : null;
-        return target == null ? source : target;
+        return WatchedSource.bare(target == null ? source : target);
     }
 
     /** Whether both differ only by Spring's proxies for transactions, or by a joining source. */
@@ -62,7 +63,7 @@ final class DataSourceKeys {
         }
         ReflectionUtils.makeAccessible(getter);
         return ReflectionUtils.invokeMethod(getter, target) instanceof DataSource source
-                ? Optional.of(source)
+                ? Optional.of(WatchedSource.bare(source))
                 : Optional.empty();
     }
 }

@@ -5,6 +5,7 @@ import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.framework.ThreadTransaction;
 import io.coordkit.internal.logging.LogContext;
 import io.coordkit.spring.internal.entities.WaitingCaller;
+import io.coordkit.spring.internal.fresh.SessionCaches;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -89,6 +90,13 @@ public class SpringFramework implements ApplicationFramework {
         return HAS_JDBC && OuterTransactions.HAS_HIBERNATE
                 ? WaitingCaller.await(localWork, otherThread)
                 : otherThread.apply(localWork);
+    }
+
+    @Override
+    public void afterLock(String lock, long grantedAt) {
+        if (hasJdbc) {
+            SessionCaches.renew(lock, grantedAt);
+        }
     }
 
     @Override

@@ -2,6 +2,7 @@ package io.coordkit.txn.twophase.internal.database;
 
 import static java.util.Objects.requireNonNull;
 
+import io.coordkit.internal.snapshot.SnapshotWatch;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.runner.CommitBlocker;
@@ -93,7 +94,8 @@ public final class XaBranch {
         this.vote = new BranchVote(connection, xid, readOnly, prepared, null);
         this.watch = new SessionWatch(connection.forBody(), server);
         this.blocker = new CommitBlocker(watch.connection(), xid.gid(), inDoubt -> {});
-        this.lent = new RestrictedConnection(watch.connection(), blocker);
+        this.lent = new RestrictedConnection(
+                readOnly ? watch.connection() : SnapshotWatch.onLent(watch.connection(), false), blocker);
     }
 
     /**

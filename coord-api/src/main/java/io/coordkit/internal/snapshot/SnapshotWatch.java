@@ -1,0 +1,227 @@
+package io.coordkit.internal.snapshot;
+
+import io.coordkit.ConfigurationException;
+import io.coordkit.internal.sql.Dialect;
+import io.coordkit.lock.internal.engine.LocksInUse;
+import java.lang.reflect.InvocationHandler;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Statement;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Keeps code under a lock from reading a snapshot that is older than the lock, in a writing transaction under
+ * REPEATABLE READ. If the transaction has only made plain reads, a commit changes nothing but the snapshot, so the
+ * watch commits. Otherwise it rejects the read, whether or not anybody else has held the lock.
+ *
+ * <p>It rewrites nothing, and sends no statement unless a lock is younger than the transaction. It commits only a
+ * transaction that it has seen from the beginning: a pool for JTA may lend one transaction through many handles.
+ * Statements on an unwrapped connection are not seen. As thread-safe as the connection.
+ */
+public final class SnapshotWatch {
+    /** The connections of these packages come without a transaction, also if auto-commit is off. */
+    private static final Set<String> LOCAL_POOLS =
+            Set.of("com.zaxxer.hikari.pool", "com.alibaba.druid.pool", "org.apache.commons.dbcp2");
+
+    private static final String INVALID_TRANSACTION_STATE = "25000";
+    private static final String IN_XA = "XAE07";
+
+    private final TransactionHistory history = new TransactionHistory();
+    private final BooleanSupplier isReadOnly;
+    private final boolean isLent;
+    private boolean seesBeginning;
+    private @Nullable Optional<Dialect> dialect;
+    private @Nullable Boolean isRepeatable;
+
+    /** A connection under a watch. */
+    public interface Watched {
+        /** The connection as its data source has given it. */
+        Connection unwatched();
+    }
+
+    private SnapshotWatch(BooleanSupplier isReadOnly, boolean isLent) {
+        this.isReadOnly = isReadOnly;
+        this.isLent = isLent;
+    }
+
+    /** @param isReadOnly asks the framework. A read-only transaction keeps its snapshot */
+    public static SnapshotWatch ofApplication(BooleanSupplier isReadOnly) {
+        return new SnapshotWatch(isReadOnly, false);
+    }
+
+    /**
+     * Watches an open transaction of Coordkit, which must never commit early.
+     *
+     * @param hasStatements whether Coordkit runs statements in it before the application does
+     */
+    public static Connection onLent(Connection connection, boolean hasStatements) {
+        SnapshotWatch watch = new SnapshotWatch(() -> false, true);
+        if (hasStatements) {
+            watch.history.note("INSERT");
+        }
+        return SnapshotConnection.proxy(new SnapshotConnection(connection, watch));
+    }
+
+    /** Returns the connection under this watch. It stays as it is if a data source behind a router watches it. */
+    public Connection on(Connection connection) {
+        return on(connection, SnapshotConnection::proxy);
+    }
+
+    /** As {@link #on(Connection)}, with a proxy of the caller's making. It must implement {@link Watched}. */
+    public Connection on(Connection connection, Function<InvocationHandler, Connection> proxies) {
+        if (connection instanceof Watched) {
+            return connection;
+        }
+        seesBeginning = isOfLocalPool(connection);
+        return proxies.apply(new SnapshotConnection(connection, this));
+    }
+
+    /** Whether the connection is known to share no transaction with other handles. */
+    public static boolean isOfLocalPool(Connection connection) {
+        return LOCAL_POOLS.contains(connection.getClass().getPackageName());
+    }
+
+    /** Whether a read would now see all that this thread's locks protect. Renews the snapshot if it must and can. */
+    public static boolean readsLatest(Connection connection) throws SQLException {
+        return !connection.isWrapperFor(SnapshotConnection.class)
+                || connection.unwrap(SnapshotConnection.class).readsLatest();
+    }
+
+    /** Whether a wrapper that hides its connection must still let it be unwrapped to this type. */
+    public static boolean isOwnType(Class<?> type) {
+        return type == SnapshotConnection.class;
+    }
+
+    /** Says how to avoid a snapshot that is older than a lock. */
+    public static String remedy() {
+        return "Take the lock before the transaction, or use READ_COMMITTED. In Spring, set"
+                + " @Transactional(isolation = READ_COMMITTED) on the outermost method";
+    }
+
+    void beforeStatement(SnapshotConnection connection, String sql) throws SQLException {
+        if (newerLock().isPresent() && classify(connection)) {
+            Dialect database = dialect(connection).orElseThrow();
+            Set<StatementEffect> effects = StatementEffect.of(sql, database);
+            if (effects.contains(StatementEffect.READS_SNAPSHOT)) {
+                Optional<String> lock = renew(connection);
+                if (lock.isPresent()) {
+                    throw rejection(lock.get(), database);
+                }
+            } else if (effects.contains(StatementEffect.LEAVES_TRACE)) {
+                renewInTime(connection);
+            }
+        }
+        if (history.note(sql)) {
+            classify(connection);
+        }
+    }
+
+    /** Call this before anything but a statement makes a commit unsafe. */
+    void beforeTrace(SnapshotConnection connection) throws SQLException {
+        if (newerLock().isPresent() && classify(connection)) {
+            renewInTime(connection);
+        }
+        history.leaveTrace();
+    }
+
+    /** Returns a lock for which the snapshot stays too old. */
+    Optional<String> renewIfOld(SnapshotConnection connection) throws SQLException {
+        return newerLock().isPresent() && classify(connection) ? renew(connection) : Optional.empty();
+    }
+
+    /** @param isBeginning whether auto-commit was on until now */
+    void afterEnd(boolean isBeginning) {
+        history.dropNotes();
+        history.forgetTransaction();
+        seesBeginning |= isBeginning;
+        isRepeatable = null;
+    }
+
+    private Optional<String> newerLock() {
+        OptionalLong snapshot = history.snapshot();
+        return snapshot.isEmpty() ? Optional.empty() : LocksInUse.grantedAfter(snapshot.getAsLong());
+    }
+
+    /** Returns false for a database whose snapshots are unknown. */
+    private boolean classify(SnapshotConnection connection) throws SQLException {
+        Optional<Dialect> database = dialect(connection);
+        if (database.isPresent()) { // drivers do not know of a transaction that XA START has begun
+            history.classify(database.get(), !isLent && connection.target().getAutoCommit());
+        } else {
+            history.dropNotes();
+        }
+        return database.isPresent();
+    }
+
+    private Optional<Dialect> dialect(SnapshotConnection connection) throws SQLException {
+        if (dialect == null) {
+            try {
+                dialect = Optional.of(Dialect.of(connection.target()));
+            } catch (ConfigurationException unsupported) {
+                dialect = Optional.empty();
+            }
+        }
+        return dialect;
+    }
+
+    /** This is the last chance, and a read may follow. */
+    private void renewInTime(SnapshotConnection connection) throws SQLException {
+        if (mayCommit(connection)) {
+            renew(connection);
+        }
+    }
+
+    private boolean mayCommit(SnapshotConnection connection) {
+        return seesBeginning && !isLent && !history.hasTrace() && !connection.hasCursor();
+    }
+
+    private Optional<String> renew(SnapshotConnection connection) throws SQLException {
+        Optional<String> lock = newerLock();
+        if (lock.isEmpty() || connection.isReadOnly() || isReadOnly.getAsBoolean() || !isRepeatable(connection)) {
+            return Optional.empty();
+        }
+        if (!mayCommit(connection)) {
+            return lock;
+        }
+        try (Statement statement = connection.target().createStatement()) {
+            statement.execute(dialect(connection).orElseThrow().commitAndChain());
+            history.forgetSnapshot();
+            return Optional.empty();
+        } catch (SQLException e) {
+            if (!IN_XA.equals(e.getSQLState())) {
+                throw e;
+            }
+            history.leaveTrace();
+            return lock;
+        }
+    }
+
+    private boolean isRepeatable(SnapshotConnection connection) throws SQLException {
+        if (history.level() != TransactionHistory.Level.OF_SESSION) {
+            return history.level() == TransactionHistory.Level.REPEATABLE_READ;
+        }
+        if (isRepeatable == null) {
+            isRepeatable = connection.target().getTransactionIsolation() == Connection.TRANSACTION_REPEATABLE_READ;
+        }
+        return isRepeatable;
+    }
+
+    private SQLException rejection(String lock, Dialect database) {
+        return new SQLFeatureNotSupportedException(
+                "A read under lock '" + lock
+                        + "' is rejected, because it would miss the changes of the lock's last holder."
+                        + " The transaction's snapshot is older than the lock, and cannot be renewed: "
+                        + (isLent
+                                ? "the transaction belongs to a step, to local work or to a two-phase commit. "
+                                : "the transaction has written, locked rows, set a savepoint, opened a cursor or called a function. ")
+                        + remedy()
+                        + (database.startsSnapshotAtFirstRead() ? ". You can also read with FOR UPDATE" : ""),
+                INVALID_TRANSACTION_STATE);
+    }
+}

@@ -1,0 +1,120 @@
+package io.coordkit.spring.internal.fresh;
+
+import io.coordkit.lock.internal.engine.LocksInUse;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import org.apache.ibatis.cache.Cache;
+import org.apache.ibatis.cache.CacheKey;
+import org.apache.ibatis.executor.Executor;
+import org.apache.ibatis.mapping.BoundSql;
+import org.apache.ibatis.mapping.MappedStatement;
+import org.apache.ibatis.mapping.ResultMap;
+import org.apache.ibatis.plugin.Interceptor;
+import org.apache.ibatis.plugin.Intercepts;
+import org.apache.ibatis.plugin.Invocation;
+import org.apache.ibatis.plugin.Signature;
+import org.apache.ibatis.session.Configuration;
+import org.apache.ibatis.session.ResultHandler;
+import org.apache.ibatis.session.RowBounds;
+import org.apache.ibatis.session.SqlSession;
+import org.apache.ibatis.session.SqlSessionFactory;
+import org.jspecify.annotations.Nullable;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** Keeps the local cache and the second-level caches of MyBatis from serving code under a lock. Stateless. */
+final class MyBatisCaches {
+    private static final String HOLDER = "org.mybatis.spring.SqlSessionHolder";
+
+    private MyBatisCaches() {}
+
+    static void clearIfSession(Object resource) {
+        if (resource.getClass().getName().equals(HOLDER)) {
+            Method getter = ClassUtils.getMethod(resource.getClass(), "getSqlSession");
+            if (ReflectionUtils.invokeMethod(getter, resource) instanceof SqlSession session) {
+                session.clearCache();
+            }
+        }
+    }
+
+    static boolean isFactory(Object bean) {
+        return bean instanceof SqlSessionFactory;
+    }
+
+    static void bypassUnderLocks(Object factory) {
+        Configuration settings = ((SqlSessionFactory) factory).getConfiguration();
+        if (settings != null && settings.getInterceptors().stream().noneMatch(Bypass.class::isInstance)) {
+            settings.addInterceptor(new Bypass(settings)); // a mock has no settings
+        }
+    }
+
+    @Intercepts({
+        @Signature(
+                type = Executor.class,
+                method = "query",
+                args = {MappedStatement.class, Object.class, RowBounds.class, ResultHandler.class}),
+        @Signature(
+                type = Executor.class,
+                method = "query",
+                args = {
+                    MappedStatement.class,
+                    Object.class,
+                    RowBounds.class,
+                    ResultHandler.class,
+                    CacheKey.class,
+                    BoundSql.class
+                })
+    })
+    private record Bypass(Configuration settings) implements Interceptor {
+        @Override
+        public Object plugin(Object target) {
+            return target instanceof Executor && !settings.getCacheNames().isEmpty()
+                    ? Interceptor.super.plugin(target)
+                    : target;
+        }
+
+        @Override
+        public @Nullable Object intercept(Invocation call) throws Throwable {
+            if (LocksInUse.any()) {
+                MappedStatement query = (MappedStatement) call.getArgs()[0];
+                if (query.getResultMaps().stream().anyMatch(ResultMap::hasNestedQueries)) {
+                    clearAll();
+                }
+                if (query.getCache() != null && query.isUseCache()) {
+                    call.getArgs()[0] = withoutCache(query);
+                }
+            }
+            return call.proceed();
+        }
+
+        /** Nested queries pass no plugin, so their caches can only be emptied. */
+        private void clearAll() {
+            for (Object each : new ArrayList<Object>(settings.getCaches())) {
+                if (each instanceof Cache cache) { // the others stand for ambiguous names
+                    cache.clear();
+                }
+            }
+        }
+
+        private MappedStatement withoutCache(MappedStatement query) {
+            String[] resultSets = query.getResultSets();
+            return new MappedStatement.Builder(settings, query.getId(), query.getSqlSource(), query.getSqlCommandType())
+                    .resource(query.getResource())
+                    .parameterMap(query.getParameterMap())
+                    .resultMaps(query.getResultMaps())
+                    .fetchSize(query.getFetchSize())
+                    .timeout(query.getTimeout())
+                    .statementType(query.getStatementType())
+                    .resultSetType(query.getResultSetType())
+                    .cache(query.getCache())
+                    .flushCacheRequired(query.isFlushCacheRequired())
+                    .useCache(false)
+                    .resultOrdered(query.isResultOrdered())
+                    .databaseId(query.getDatabaseId())
+                    .lang(query.getLang())
+                    .resultSets(resultSets == null ? null : String.join(",", resultSets))
+                    .dirtySelect(query.isDirtySelect())
+                    .build();
+        }
+    }
+}

@@ -1,0 +1,80 @@
+package io.coordkit.spring.internal.fresh;
+
+import io.coordkit.internal.framework.WatchedSource;
+import io.coordkit.internal.snapshot.SnapshotWatch;
+import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.core.InfrastructureProxy;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/** Puts each connection of one data source under a {@link SnapshotWatch}. Thread-safe. */
+final class WatchingInterceptor implements MethodInterceptor {
+    private final DataSource target;
+    private final boolean hasJta;
+    private volatile @Nullable DataSource proxy;
+
+    /** With JTA, one transaction runs on many handles. As a callback, their watch is suspended and ends with it. */
+    private record SharedWatch(WatchingInterceptor source, SnapshotWatch watch) implements TransactionSynchronization {}
+
+    WatchingInterceptor(DataSource target, boolean hasJta) {
+        this.target = target;
+        this.hasJta = hasJta;
+    }
+
+    /** Records the proxy that calls this interceptor, and returns it. */
+    DataSource of(DataSource own) {
+        proxy = own;
+        return own;
+    }
+
+    @Override
+    @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
+    public @Nullable Object invoke(MethodInvocation call) throws Throwable {
+        Method method = call.getMethod();
+        Object[] arguments = call.getArguments();
+        if (method.getDeclaringClass() == InfrastructureProxy.class) {
+            return target;
+        }
+        if (method.getDeclaringClass() == WatchedSource.class) {
+            return arguments[0] == proxy ? target : arguments[0];
+        }
+        for (int i = 0;
+                i < arguments.length;
+                i++) { // a pool only recognises its own connections, for example to evict one
+            arguments[i] = arguments[i] instanceof SnapshotWatch.Watched watched ? watched.unwatched() : arguments[i];
+        }
+        Object result = call.proceed();
+        if (!(result instanceof Connection connection) || !method.getName().equals("getConnection")) {
+            return result;
+        }
+        Class<?> type = method.getReturnType();
+        return type == Connection.class
+                ? watchFor(connection).on(connection)
+                : watchFor(connection).on(connection, handler -> SubclassProxies.of(type, handler));
+    }
+
+    private SnapshotWatch watchFor(Connection connection) throws SQLException {
+        SnapshotWatch own =
+                SnapshotWatch.ofApplication(TransactionSynchronizationManager::isCurrentTransactionReadOnly);
+        if (!hasJta
+                || !TransactionSynchronizationManager.isActualTransactionActive()
+                || !TransactionSynchronizationManager.isSynchronizationActive()
+                || SnapshotWatch.isOfLocalPool(connection)
+                || connection.getAutoCommit()) {
+            return own;
+        }
+        for (TransactionSynchronization each : TransactionSynchronizationManager.getSynchronizations()) {
+            if (each instanceof SharedWatch shared && shared.source().equals(this)) {
+                return shared.watch();
+            }
+        }
+        TransactionSynchronizationManager.registerSynchronization(new SharedWatch(this, own));
+        return own;
+    }
+}
