@@ -15,6 +15,7 @@ import org.hibernate.CacheMode;
 import org.hibernate.FlushMode;
 import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
+import org.hibernate.SessionFactory;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.CollectionKey;
 import org.hibernate.engine.spi.EntityEntry;
@@ -39,7 +40,8 @@ final class CurrentRows implements AutoCloseable {
 
     CurrentRows(SessionImplementor session, Connection connection) {
         this.session = session;
-        var options = session.getFactory().withOptions().connection(connection).autoJoinTransactions(false);
+        SessionFactory factory = session.getFactory(); // the subtype's builder differs between Hibernate 6 and 7
+ var options = factory.withOptions().connection(connection).autoJoinTransactions(false);
         Object tenant = session.getTenantIdentifierValue();
         this.reader = (SessionImplementor) (tenant == null ? options : options.tenantIdentifier(tenant)).openSession();
         reader.setCacheMode(CacheMode.IGNORE);
