@@ -67,7 +67,10 @@ class StatementEffectTest {
     private static String letters(Set<StatementEffect> effects) {
         return effects.isEmpty()
                 ? "-"
-                : effects.stream().map(each -> each.name().substring(0, 1)).sorted().collect(Collectors.joining());
+                : effects.stream()
+                        .map(each -> each.name().substring(0, 1))
+                        .sorted()
+                        .collect(Collectors.joining());
     }
 
     /** Builds a query of MySQL, and knows what it does. */
@@ -97,7 +100,8 @@ class StatementEffectTest {
             return switch (kind) {
                 case 2, 3, 4 -> "( " + select(depth - 1) + " )";
                 case 5, 6 -> oneOf("COUNT", "IFNULL", "-") + "( " + value(depth - 1) + " )";
-                default -> oneOf("?", "1", "t.from", "t.update", "`into`", "'f(x);FROM'", "'it\\'s(FOR'", "\"a)\"", "@@x");
+                default ->
+                    oneOf("?", "1", "t.from", "t.update", "`into`", "'f(x);FROM'", "'it\\'s(FOR'", "\"a)\"", "@@x");
             };
         }
     }
@@ -132,10 +136,13 @@ class StatementEffectTest {
     void brokenText_isLeftToTheDatabase() {
         for (int i = 0; i < 2000; i++) {
             StringBuilder sql = new StringBuilder(new Query().select(2));
-            sql.insert(random.nextInt(sql.length()), oneOf("'", ")", "(", ";", "/*", "/*!", "$$", " FOR UPDATE OF ", "."));
+            sql.insert(
+                    random.nextInt(sql.length()), oneOf("'", ")", "(", ";", "/*", "/*!", "$$", " FOR UPDATE OF ", "."));
             String cut = sql.substring(random.nextInt(8), sql.length() - random.nextInt(4));
 
-            Dialect.all().forEach(dialect -> assertThat(StatementEffect.of(cut, dialect)).isNotNull());
+            Dialect.all()
+                    .forEach(dialect ->
+                            assertThat(StatementEffect.of(cut, dialect)).isNotNull());
         }
     }
 
@@ -143,7 +150,8 @@ class StatementEffectTest {
     @Test
     @Timeout(value = 30, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void longText_takesLinearTime() {
-        for (String part : List.of("(SELECT ", "'", "?,", "FOR UPDATE OF a,", "FOR UPDATE OF a,b,c ", "/*", "f(", ")", " ")) {
+        for (String part :
+                List.of("(SELECT ", "'", "?,", "FOR UPDATE OF a,", "FOR UPDATE OF a,b,c ", "/*", "f(", ")", " ")) {
             String sql = "SELECT " + part.repeat(100_000);
 
             assertThat(StatementEffect.of(sql, MYSQL)).isNotNull();

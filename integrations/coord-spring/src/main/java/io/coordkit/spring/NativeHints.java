@@ -1,8 +1,8 @@
 package io.coordkit.spring;
 
-import io.coordkit.internal.framework.WatchedSource;
 import io.coordkit.internal.snapshot.SnapshotWatch;
 import io.coordkit.lock.FencedLock;
+import io.coordkit.spring.internal.fresh.WatchingProxy;
 import java.sql.Array;
 import java.sql.CallableStatement;
 import java.sql.Connection;
@@ -20,7 +20,6 @@ import org.springframework.aot.hint.MemberCategory;
 import org.springframework.aot.hint.RuntimeHints;
 import org.springframework.aot.hint.RuntimeHintsRegistrar;
 import org.springframework.aot.hint.TypeReference;
-import org.springframework.core.InfrastructureProxy;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -59,8 +58,7 @@ final class NativeHints implements RuntimeHintsRegistrar {
         PROXIES.forEach(type -> hints.proxies().registerJdkProxy(type));
         hints.proxies()
                 .registerJdkProxy(Connection.class, SnapshotWatch.Watched.class)
-                .registerJdkProxy(AopProxyUtils.completeJdkProxyInterfaces(
-                        DataSource.class, WatchedSource.class, InfrastructureProxy.class));
+                .registerJdkProxy(AopProxyUtils.completeJdkProxyInterfaces(DataSource.class, WatchingProxy.class));
         hints.reflection()
                 .registerTypeIfPresent(
                         classLoader, "org.mybatis.spring.SqlSessionHolder", MemberCategory.INVOKE_PUBLIC_METHODS);

@@ -86,7 +86,9 @@ abstract class CacheCases {
             Address address = cart.address;
             assertThat(lines.size() + tags.size()).isOne();
             store.elsewhere.batchUpdate(
-                    "DELETE FROM line", "INSERT INTO line VALUES (2, 1), (3, 1)", "INSERT INTO tag VALUES (1, 'gift')",
+                    "DELETE FROM line",
+                    "INSERT INTO line VALUES (2, 1), (3, 1)",
+                    "INSERT INTO tag VALUES (1, 'gift')",
                     "UPDATE cart SET door = 4");
 
             locked(() -> {
@@ -100,9 +102,12 @@ abstract class CacheCases {
             });
         });
 
-        assertThat(store.jdbc.queryForList("SELECT id FROM line", Integer.class)).containsExactlyInAnyOrder(3, 4);
-        assertThat(store.jdbc.queryForList("SELECT word FROM tag", String.class)).containsExactlyInAnyOrder("gift", "fast");
-        assertThat(store.number("SELECT 10 * floor_no + door FROM cart WHERE id = 1")).isEqualTo(74);
+        assertThat(store.jdbc.queryForList("SELECT id FROM line", Integer.class))
+                .containsExactlyInAnyOrder(3, 4);
+        assertThat(store.jdbc.queryForList("SELECT word FROM tag", String.class))
+                .containsExactlyInAnyOrder("gift", "fast");
+        assertThat(store.number("SELECT 10 * floor_no + door FROM cart WHERE id = 1"))
+                .isEqualTo(74);
     }
 
     @Test
@@ -110,9 +115,11 @@ abstract class CacheCases {
         store.jdbc.update(IntStream.range(10, 610)
                 .mapToObj(id -> "(" + id + ")")
                 .collect(Collectors.joining(",", "INSERT INTO cart (id) VALUES ", "")));
-        Statistics statistics = entities.getEntityManagerFactory().unwrap(SessionFactory.class).getStatistics();
+        Statistics statistics =
+                entities.getEntityManagerFactory().unwrap(SessionFactory.class).getStatistics();
         tx(() -> {
-            entities.createQuery("from Cart c left join fetch c.tags", Cart.class).getResultList();
+            entities.createQuery("from Cart c left join fetch c.tags", Cart.class)
+                    .getResultList();
             store.elsewhere.update("UPDATE cart SET total = 5 WHERE id = 600");
             long before = statistics.getPrepareStatementCount();
 
@@ -131,7 +138,8 @@ abstract class CacheCases {
             locked(() -> entities.find(Cart.class, 1).total++);
         });
 
-        assertThat(store.number("SELECT 10 * total + door FROM cart WHERE id = 1")).isEqualTo(63);
+        assertThat(store.number("SELECT 10 * total + door FROM cart WHERE id = 1"))
+                .isEqualTo(63);
     }
 
     @Test
@@ -192,12 +200,15 @@ abstract class CacheCases {
             cart.tags.add("gift");
         });
 
-        assertThat(store.number("SELECT COUNT(*) FROM line") + store.number("SELECT COUNT(*) FROM tag")).isEqualTo(3);
+        assertThat(store.number("SELECT COUNT(*) FROM line") + store.number("SELECT COUNT(*) FROM tag"))
+                .isEqualTo(3);
     }
 
     @Test
     void oldSnapshot_rejectsTheWriteOfAChangedCollection() {
-        Assumptions.assumingThat(!isPostgreSql, () -> // its locking reads do not see new rows either
+        Assumptions.assumingThat(
+                !isPostgreSql,
+                () -> // its locking reads do not see new rows either
                 assertThatThrownBy(() -> afterWrite(() -> {
                             Cart cart = entities.find(Cart.class, 1);
                             assertThat(cart.lines).hasSize(1);
@@ -236,7 +247,10 @@ abstract class CacheCases {
     @Test
     void secondLevelCacheOfHibernate_isBypassed_forCollections() {
         assertBypassed(
-                () -> entities.createQuery("from CachedCart where id = 1", CachedCart.class).getSingleResult().tags.size(),
+                () -> entities.createQuery("from CachedCart where id = 1", CachedCart.class)
+                        .getSingleResult()
+                        .tags
+                        .size(),
                 "INSERT INTO tag VALUES (1, 'gift')");
     }
 

@@ -159,12 +159,14 @@ interface Data {
 
         @Override
         public int readNested(int id) {
-            return entities.createQuery("select (select n from Stock where id = " + id + ")", Integer.class).getSingleResult();
+            return entities.createQuery("select (select n from Stock where id = " + id + ")", Integer.class)
+                    .getSingleResult();
         }
 
         @Override
         public void set(int id, int n) {
-            entities.createQuery("update Stock set n = " + n + " where id = " + id).executeUpdate();
+            entities.createQuery("update Stock set n = " + n + " where id = " + id)
+                    .executeUpdate();
         }
 
         @Override
@@ -186,7 +188,9 @@ interface Data {
 
         @Override
         public int ordersOf(int buyer) {
-            return entities.createQuery("from Purchase where buyer = " + buyer, Purchase.class).getResultList().size();
+            return entities.createQuery("from Purchase where buyer = " + buyer, Purchase.class)
+                    .getResultList()
+                    .size();
         }
 
         @Override

@@ -8,17 +8,17 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.internal.framework.JoiningSource;
 import io.coordkit.lock.LockClient;
 import io.coordkit.spring.CoordkitAutoConfiguration;
+import io.coordkit.testkit.Patiently;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
-import java.time.Duration;
-import io.coordkit.testkit.Patiently;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
@@ -156,7 +156,9 @@ class DataSourceBeansTest {
 
         assertThat(bean).isNotSameAs(pool);
         assertThat(bean.getMaximumPoolSize()).isEqualTo(2);
-        assertThat(JoiningSource.poolOf(bean)).as("what Coordkit's components use").isSameAs(pool);
+        assertThat(JoiningSource.poolOf(bean))
+                .as("what Coordkit's components use")
+                .isSameAs(pool);
         Connection connection = bean.getConnection();
         try (PreparedStatement query = connection.prepareStatement(READ)) {
             assertThat(query.getConnection()).isSameAs(connection);
@@ -215,11 +217,13 @@ class DataSourceBeansTest {
         beans.registerBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(source("pool")));
         start();
 
-        repeatable(() -> assertThat(DataSourceUtils.getConnection(pool)).isSameAs(DataSourceUtils.getConnection(source("pool"))));
+        repeatable(() -> assertThat(DataSourceUtils.getConnection(pool))
+                .isSameAs(DataSourceUtils.getConnection(source("pool"))));
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"router", "lazy", "aware", "router without bean", "lazy without bean", "aware without bean"})
+    @ValueSource(
+            strings = {"router", "lazy", "aware", "router without bean", "lazy without bean", "aware without bean"})
     void stackedSources_renewOnce(String kind) {
         boolean hasBean = !kind.contains("without");
         if (hasBean) {
@@ -229,14 +233,19 @@ class DataSourceBeansTest {
             DataSource inner = hasBean ? source("inner") : new Recording();
             return kind.startsWith("router")
                     ? new Routing(inner)
-                    : kind.startsWith("lazy") ? new LazyConnectionDataSourceProxy(inner) : new TransactionAwareDataSourceProxy(inner);
+                    : kind.startsWith("lazy")
+                            ? new LazyConnectionDataSourceProxy(inner)
+                            : new TransactionAwareDataSourceProxy(inner);
         });
         beans.registerBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(source("outer")));
         start();
 
         assertRenews(source("outer"));
 
-        assertThat(calls).as("two reads and one commit").filteredOn("createStatement"::equals).hasSize(3);
+        assertThat(calls)
+                .as("two reads and one commit")
+                .filteredOn("createStatement"::equals)
+                .hasSize(3);
     }
 
     @Test
@@ -252,7 +261,8 @@ class DataSourceBeansTest {
         List<String> local = List.of("getAutoCommit", "getMetaData");
 
         program.accept(new Recording());
-        List<String> plain = calls.stream().filter(call -> !local.contains(call)).toList();
+        List<String> plain =
+                calls.stream().filter(call -> !local.contains(call)).toList();
         calls.clear();
         program.accept(source("source"));
 

@@ -50,13 +50,16 @@ final class Rows {
         String read = "(SELECT n FROM stock WHERE id = row_id)";
         return List.of(
                 "CREATE TABLE stock (id INT PRIMARY KEY, n INT DEFAULT 1000, version INT DEFAULT 0)",
-                "CREATE TABLE purchase (id " + (isPostgreSql ? "BIGSERIAL" : "BIGINT AUTO_INCREMENT") + " PRIMARY KEY, buyer INT)",
+                "CREATE TABLE purchase (id " + (isPostgreSql ? "BIGSERIAL" : "BIGINT AUTO_INCREMENT")
+                        + " PRIMARY KEY, buyer INT)",
                 "CREATE INDEX by_buyer ON purchase (buyer)",
                 "CREATE TABLE cart (id INT PRIMARY KEY, total INT DEFAULT 0, floor_no INT DEFAULT 0, door INT DEFAULT 0)",
                 "CREATE TABLE line (id INT PRIMARY KEY, cart_id INT)",
                 "CREATE TABLE tag (cart_id INT, word VARCHAR(20))",
                 "CREATE FUNCTION take(row_id INT) RETURNS INT "
-                        + (isPostgreSql ? "LANGUAGE sql AS '" + take + " SELECT 1'" : "DETERMINISTIC BEGIN " + take + " RETURN 1; END"),
+                        + (isPostgreSql
+                                ? "LANGUAGE sql AS '" + take + " SELECT 1'"
+                                : "DETERMINISTIC BEGIN " + take + " RETURN 1; END"),
                 "CREATE FUNCTION stock_of(row_id INT) RETURNS INT "
                         + (isPostgreSql ? "LANGUAGE sql AS '" + read + "'" : "READS SQL DATA RETURN " + read));
     }

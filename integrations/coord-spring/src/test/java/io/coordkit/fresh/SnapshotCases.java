@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.Coordkit;
-import io.coordkit.config.CoordkitConfig;
+import io.coordkit.CoordkitConfig;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.util.Map;
@@ -95,7 +95,8 @@ abstract class SnapshotCases {
         Runnable program = () -> repeatable(() -> {
             store.jdbc.update(ORDER);
             store.elsewhere.update("INSERT INTO stock (id) VALUES (5)");
-            locked(() -> assertThat(store.jdbc.queryForList(Data.READ + "5 FOR UPDATE")).hasSize(1));
+            locked(() -> assertThat(store.jdbc.queryForList(Data.READ + "5 FOR UPDATE"))
+                    .hasSize(1));
         });
 
         if (isPostgreSql) {
@@ -141,8 +142,9 @@ abstract class SnapshotCases {
 
     @Test
     void transactionsOfCoordkit_withoutSpring_rejectAnOldRead() throws Exception {
-        String repeatable = isPostgreSql ? url + "&options=-c%20default_transaction_isolation=repeatable%5C%20read" : url;
-        try (Coordkit kit = Coordkit.open(CoordkitConfig.from(Map.of(
+        String repeatable =
+                isPostgreSql ? url + "&options=-c%20default_transaction_isolation=repeatable%5C%20read" : url;
+        try (Coordkit kit = Coordkit.open(CoordkitConfig.fromMap(Map.of(
                 "coordkit.tcc.log", repeatable,
                 "coordkit.two-phase.log", repeatable,
                 "coordkit.two-phase.databases.shop.jdbc-url", repeatable)))) {

@@ -2,7 +2,6 @@ package io.coordkit.spring.internal.entities;
 
 import jakarta.persistence.LockModeType;
 import java.nio.ByteBuffer;
-import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -15,7 +14,7 @@ import org.hibernate.CacheMode;
 import org.hibernate.FlushMode;
 import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
-import org.hibernate.SessionFactory;
+import org.hibernate.Session;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.CollectionKey;
 import org.hibernate.engine.spi.EntityEntry;
@@ -38,12 +37,11 @@ final class CurrentRows implements AutoCloseable {
     private final SessionImplementor session;
     private final SessionImplementor reader;
 
-    CurrentRows(SessionImplementor session, Connection connection) {
+    CurrentRows(SessionImplementor session) {
         this.session = session;
-        SessionFactory factory = session.getFactory(); // the subtype's builder differs between Hibernate 6 and 7
- var options = factory.withOptions().connection(connection).autoJoinTransactions(false);
-        Object tenant = session.getTenantIdentifierValue();
-        this.reader = (SessionImplementor) (tenant == null ? options : options.tenantIdentifier(tenant)).openSession();
+        Session parent = session; // the subtype's builder differs between Hibernate 6 and 7
+        this.reader =
+                (SessionImplementor) parent.sessionWithOptions().connection().openSession();
         reader.setCacheMode(CacheMode.IGNORE);
         reader.setHibernateFlushMode(FlushMode.MANUAL);
         reader.setDefaultReadOnly(true);

@@ -1,8 +1,6 @@
 package io.coordkit.spring.internal.entities;
 
 import io.coordkit.internal.snapshot.SnapshotWatch;
-import java.sql.Connection;
-import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -56,8 +54,11 @@ public final class EntitiesAtLock {
                 session.getJdbcCoordinator().getLogicalConnection().isPhysicallyConnected();
         // A callback of an entity may take a lock while Hibernate iterates over the session.
         boolean isBusy = context.isFlushing() || !context.isLoadFinished() || context.getCascadeLevel() > 0;
-        List<Runnable> updates = isBusy ? markAll() : session.doReturningWork(this::compare);
-        updates.forEach(Runnable::run);
+        if (isBusy || !session.doReturningWork(SnapshotWatch::readsLatest)) {
+            markAll();
+        } else {
+            reloadChanged();
+        }
         if (!wasConnected) {
             ViewSessions.returnIfIdle(session);
         }
@@ -109,17 +110,13 @@ public final class EntitiesAtLock {
         return type.isVersioned() || type.optimisticLockStyle().isAllOrDirty();
     }
 
-    /** Returns the updates of the session. They run later, because they need its connection. */
-    private List<Runnable> compare(Connection connection) throws SQLException {
-        if (!SnapshotWatch.readsLatest(connection)) {
-            return markAll();
-        }
+    private void reloadChanged() {
         collections.values().stream()
                 .flatMap(List::stream)
                 .forEach(each -> OutdatedEntity.forgetCollection(context.getEntry(each.getOwner()), each));
-        List<Runnable> updates = new ArrayList<>();
+        List<PersistentCollection<?>> outdated = new ArrayList<>();
         List<Object> changed = new ArrayList<>();
-        try (CurrentRows rows = new CurrentRows(session, connection)) {
+        try (CurrentRows rows = new CurrentRows(session)) {
             entities.forEach((type, all) -> {
                 var current = rows.of(
                         type,
@@ -130,15 +127,14 @@ public final class EntitiesAtLock {
                     }
                 }
             });
-            updates.add(() -> InPlaceReload.entities(session, changed));
-            collections.forEach((role, all) -> rows.outdated(role, all, false)
-                    .forEach(each -> updates.add(() -> {
-                        if (!InPlaceReload.collection(session, each)) {
-                            mark(each.getOwner()).add(each);
-                        }
-                    })));
+            collections.forEach((role, all) -> outdated.addAll(rows.outdated(role, all, false)));
         }
-        return updates;
+        InPlaceReload.entities(session, changed);
+        for (PersistentCollection<?> each : outdated) {
+            if (!InPlaceReload.collection(session, each)) {
+                mark(each.getOwner()).add(each);
+            }
+        }
     }
 
     private boolean mustReload(Object entity, Object @Nullable [] row, CurrentRows rows) {
@@ -157,12 +153,11 @@ public final class EntitiesAtLock {
         return theirs.length > 0;
     }
 
-    private List<Runnable> markAll() {
+    private void markAll() {
         entities.values().forEach(all -> all.forEach(each -> mark(each).rowMayDiffer()));
         collections
                 .values()
                 .forEach(all -> all.forEach(each -> mark(each.getOwner()).add(each)));
-        return List.of();
     }
 
     private OutdatedEntity mark(Object entity) {

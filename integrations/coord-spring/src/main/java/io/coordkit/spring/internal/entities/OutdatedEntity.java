@@ -107,14 +107,13 @@ final class OutdatedEntity implements EntityEntryExtraState {
         if (!writesRow && written.isEmpty()) {
             return;
         }
-        boolean differs = session.doReturningWork(connection -> {
-            try (CurrentRows rows = new CurrentRows(session, connection)) {
-                return written.stream()
-                                .anyMatch(each -> rows.differsLocked(
-                                        context.getCollectionEntry(each).getLoadedPersister(), each))
-                        || (writesRow && rows.differsLocked(entity, entry));
-            }
-        });
+        boolean differs;
+        try (CurrentRows rows = new CurrentRows(session)) {
+            differs = (writesRow && rows.differsLocked(entity, entry))
+                    || written.stream()
+                            .anyMatch(each -> rows.differsLocked(
+                                    context.getCollectionEntry(each).getLoadedPersister(), each));
+        }
         if (differs) {
             throw new OptimisticLockException(
                     entry.getEntityName() + " was loaded before lock '" + lock + "' and could not"

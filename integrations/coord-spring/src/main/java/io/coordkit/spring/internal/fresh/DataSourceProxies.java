@@ -10,7 +10,6 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopConfigException;
 import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.aop.scope.ScopedObject;
-import org.springframework.core.InfrastructureProxy;
 import org.springframework.core.NativeDetector;
 import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
@@ -71,8 +70,7 @@ record DataSourceProxies(@Nullable ClassLoader loader, boolean hasJta) {
         factory.setTarget(source);
         factory.setProxyTargetClass(keepsClass);
         factory.setInterfaces(interfaces);
-        factory.addInterface(WatchedSource.class);
-        factory.addInterface(InfrastructureProxy.class);
+        factory.addInterface(WatchingProxy.class);
         WatchingInterceptor watching = new WatchingInterceptor(source, hasJta);
         factory.addAdvice(watching);
         return watching.of((DataSource) factory.getProxy(loader));

@@ -1,6 +1,5 @@
 package io.coordkit.spring.internal.fresh;
 
-import io.coordkit.internal.framework.WatchedSource;
 import io.coordkit.internal.snapshot.SnapshotWatch;
 import java.lang.reflect.Method;
 import java.sql.Connection;
@@ -9,7 +8,6 @@ import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
 import org.jspecify.annotations.Nullable;
-import org.springframework.core.InfrastructureProxy;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
@@ -38,11 +36,9 @@ final class WatchingInterceptor implements MethodInterceptor {
     public @Nullable Object invoke(MethodInvocation call) throws Throwable {
         Method method = call.getMethod();
         Object[] arguments = call.getArguments();
-        if (method.getDeclaringClass() == InfrastructureProxy.class) {
-            return target;
-        }
-        if (method.getDeclaringClass() == WatchedSource.class) {
-            return arguments[0] == proxy ? target : arguments[0];
+        if (method.getDeclaringClass().isAssignableFrom(WatchingProxy.class)
+                && method.getDeclaringClass().isInterface()) {
+            return arguments.length == 0 || arguments[0] == proxy ? target : arguments[0];
         }
         for (int i = 0;
                 i < arguments.length;

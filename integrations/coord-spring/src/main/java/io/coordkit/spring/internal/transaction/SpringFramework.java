@@ -94,7 +94,7 @@ public class SpringFramework implements ApplicationFramework {
 
     @Override
     public void afterLock(String lock, long grantedAt) {
-        if (hasJdbc) {
+        if (HAS_JDBC) {
             SessionCaches.renew(lock, grantedAt);
         }
     }
