@@ -59,7 +59,9 @@ final class SnapshotConnection implements InvocationHandler {
     }
 
     boolean readsLatest() throws SQLException {
-        return !cursors.containsValue(STREAMING) && watch.renewIfOld(this).isEmpty();
+        return !cursors.containsValue(STREAMING)
+                && watch.renewIfOld(this).isEmpty()
+                && SnapshotWatch.readsLatest(target);
     }
 
     @Override

@@ -14,6 +14,7 @@ final class StatementWords {
     private static final Set<String> WRITES = Set.of("INSERT", "UPDATE", "DELETE", "REPLACE", "MERGE");
     private static final Set<String> ROUTINES = Set.of("CALL", "DO", "EXECUTE", "HANDLER", "BEGIN", "DECLARE", "COPY");
     private static final Set<String> ABOUT_SCHEMA = Set.of("SHOW", "DESCRIBE", "DESC");
+    private static final Set<String> ABOUT_SERVER = Set.of("GLOBAL", "SESSION", "STATUS", "VARIABLES", "WARNINGS");
     private static final Set<String> CONTROLS = Set.of("SET", "SHOW", "LOCK", "SAVEPOINT", "RELEASE", "ROLLBACK");
     private static final Set<String> AFTER_FOR = Set.of("UPDATE", "SHARE", "NO", "KEY");
 
@@ -63,7 +64,8 @@ final class StatementWords {
     }
 
     boolean startsSnapshot() {
-        return readsSnapshot() || (locksReadLatest ? ABOUT_SCHEMA.contains(kind) : !CONTROLS.contains(kind));
+        boolean readsSchema = ABOUT_SCHEMA.contains(kind) && !ABOUT_SERVER.contains(word(1));
+        return readsSnapshot() || (locksReadLatest ? readsSchema : !CONTROLS.contains(kind));
     }
 
     boolean leavesTrace() {

@@ -43,6 +43,7 @@ class StatementEffectTest {
             SELECT n INTO x FROM a                                    | LRS | LRS
             TABLE stock                                               | RS  | RS
             SHOW TABLES                                               | S   | -
+            SHOW STATUS                                               | -   | -
             INSERT INTO a (n) VALUES (1)                              | L   | LS
             /* c */ INSERT INTO a (n) SELECT n FROM b                 | L   | LRS
             UPDATE a SET n = 1                                        | L   | LRS

@@ -12,12 +12,14 @@ import io.coordkit.fresh.Rows.Stock;
 import io.coordkit.fresh.Rows.Versioned;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
+import io.coordkit.txn.Tcc;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.LockModeType;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.IntSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -188,6 +190,20 @@ abstract class CacheCases {
                 assertThat(book.n).isEqualTo(5);
             }
         });
+    }
+
+    @Test
+    void lockInLocalWork_afterARead_isGranted_andLosesNothing() throws InterruptedException {
+        var outcome = store.beans
+                .getBean(Tcc.class)
+                .begin(UUID.randomUUID().toString())
+                .run(tx -> true, (connection, value) -> {
+                    Stock book = entities.find(Stock.class, BOOK);
+                    locked(() -> book.n--);
+                });
+
+        assertThat(outcome.orElseThrow()).isTrue();
+        assertThat(store.sold(BOOK)).isOne();
     }
 
     @Test

@@ -1,6 +1,7 @@
 package io.coordkit.fresh;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.alibaba.druid.pool.DruidDataSource;
 import com.alibaba.druid.pool.DruidPooledConnection;
@@ -34,11 +35,13 @@ import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceUtils;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
+import org.springframework.jdbc.datasource.SingleConnectionDataSource;
 import org.springframework.jdbc.datasource.TransactionAwareDataSourceProxy;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.annotation.Isolation;
+import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.util.ReflectionUtils;
 
 /** The proxy of a data source is a guest in the application. */
@@ -246,6 +249,44 @@ class DataSourceBeansTest {
                 .as("two reads and one commit")
                 .filteredOn("createStatement"::equals)
                 .hasSize(3);
+    }
+
+    /** All handles of this source share one transaction, as those of a pool for JTA do. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void handlesOfOneTransaction_areNeverCommitted_andWithJtaShareTheirSnapshot(boolean hasJta) throws SQLException {
+        SingleConnectionDataSource shared = new SingleConnectionDataSource(url, true);
+        shared.setAutoCommit(false);
+        shared.getConnection().setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+        JtaTransactionManager jta =
+                new JtaTransactionManager(com.arjuna.ats.jta.TransactionManager.transactionManager());
+        beans.registerBean("shared", SingleConnectionDataSource.class, () -> shared);
+        if (hasJta) {
+            beans.registerBean(JtaTransactionManager.class, () -> jta);
+        }
+        start();
+        jta.afterPropertiesSet();
+        Lock lock = beans.getBean(LockClient.class).mutex("stock").asReentrantLock();
+
+        Store.run(jta, settings -> {}, () -> {
+            try (Connection first = source("shared").getConnection();
+                    Connection second = source("shared").getConnection()) {
+                first.createStatement().execute("UPDATE stock SET n = 7");
+                (hasJta ? first : second).createStatement().execute(READ);
+                lock.lock();
+                try {
+                    assertThatThrownBy(() -> second.createStatement().execute(READ))
+                            .hasMessageContaining("READ_COMMITTED");
+                } finally {
+                    lock.unlock();
+                }
+            } catch (SQLException e) {
+                throw new AssertionError(e);
+            }
+        });
+
+        assertThat(elsewhere.queryForObject(READ, Integer.class)).isOne();
+        shared.destroy();
     }
 
     @Test

@@ -49,7 +49,8 @@ final class Rows {
         String take = "UPDATE stock SET n = n - 1 WHERE id = row_id;";
         String read = "(SELECT n FROM stock WHERE id = row_id)";
         return List.of(
-                "CREATE TABLE stock (id INT PRIMARY KEY, n INT DEFAULT 1000, version INT DEFAULT 0)",
+                "CREATE TABLE stock (id INT PRIMARY KEY, n INT DEFAULT 1000, version INT DEFAULT 0,"
+                        + " fence_era INT NOT NULL DEFAULT 0, fence_token BIGINT NOT NULL DEFAULT 0)",
                 "CREATE TABLE purchase (id " + (isPostgreSql ? "BIGSERIAL" : "BIGINT AUTO_INCREMENT")
                         + " PRIMARY KEY, buyer INT)",
                 "CREATE INDEX by_buyer ON purchase (buyer)",

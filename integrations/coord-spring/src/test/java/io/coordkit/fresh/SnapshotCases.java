@@ -6,8 +6,16 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
+import io.coordkit.lock.Hold;
+import io.coordkit.lock.LockClient;
+import io.coordkit.lock.Mutex;
+import io.coordkit.outbox.Outbox;
+import io.coordkit.sql.SqlFence;
+import io.coordkit.txn.Tcc;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.time.Duration;
+import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CancellationException;
@@ -129,6 +137,56 @@ abstract class SnapshotCases {
             locked(() -> same.queryForList(READ));
             return true;
         });
+    }
+
+    /** The classifier lets these pass on MySQL. This asks the server whether it is right. */
+    @Test
+    void statementsThatStartNoSnapshot_letALaterReadSeeTheLatestRow() {
+        List<String> harmless = isPostgreSql
+                ? List.of("SHOW timezone", "SET LOCAL lock_timeout = 1000", "SAVEPOINT s")
+                : List.of(
+                        "SHOW STATUS LIKE 'Uptime'",
+                        "SHOW VARIABLES LIKE 'port'",
+                        "SHOW WARNINGS",
+                        "SELECT LAST_INSERT_ID(), DATABASE(), @@port",
+                        "INSERT INTO purchase (buyer) SELECT total FROM cart",
+                        "UPDATE cart SET total = (SELECT MAX(id) FROM line)",
+                        "SELECT 1 FROM cart JOIN line ON cart_id = cart.id FOR UPDATE",
+                        "SAVEPOINT s");
+        repeatable(() -> {
+            harmless.forEach(store.jdbc::execute);
+            store.elsewhere.update("UPDATE stock SET n = 5");
+            locked(() -> assertThat(store.number(READ)).isEqualTo(5));
+        });
+    }
+
+    @Test
+    void ownStatementsOfCoordkit_startNoSnapshot_andAreNotRejected() {
+        Store.run(store.jdbcManager(), settings -> {}, () -> {
+            callCoordkit();
+            locked(() -> store.number(READ));
+        });
+        Store.run(store.jdbcManager(), settings -> {}, () -> {
+            store.number(READ);
+            store.jdbc.update(ORDER);
+            locked(this::callCoordkit);
+        });
+    }
+
+    private void callCoordkit() {
+        Mutex mutex = store.beans.getBean(LockClient.class).mutex("fenced");
+        store.beans.getBean(Outbox.class).send("mail", null, new byte[1]);
+        try (Hold hold = mutex.acquire(Duration.ofMinutes(1))) {
+            store.jdbc.execute(
+                    (ConnectionCallback<?>) connection -> new SqlFence("stock", "id", 1).enter(connection, "1", hold));
+            store.beans
+                    .getBean(Tcc.class)
+                    .begin(UUID.randomUUID().toString())
+                    .run(tx -> true)
+                    .orElseThrow();
+        } catch (InterruptedException e) {
+            throw new AssertionError(e);
+        }
     }
 
     private static JdbcTemplate on(Connection connection) {

@@ -108,7 +108,12 @@ final class Store implements AutoCloseable {
         Rows.tables(isPostgreSql).forEach(elsewhere::execute);
         beans = new SpringApplicationBuilder(Application.class)
                 .web(WebApplicationType.NONE)
-                .properties(Libraries.only(), "url=" + url, "coordkit.locks.uri=memory:" + UUID.randomUUID())
+                .properties(
+                        Libraries.only(),
+                        "url=" + url,
+                        "coordkit.tcc.log=app:database",
+                        "coordkit.outbox.database=app:database",
+                        "coordkit.locks.uri=memory:" + UUID.randomUUID())
                 .run();
         jdbc = new JdbcTemplate(beans.getBean(DataSource.class));
         entities = SharedEntityManagerCreator.createSharedEntityManager(beans.getBean(EntityManagerFactory.class));
