@@ -87,6 +87,9 @@ final class SnapshotConnection implements InvocationHandler {
             default -> {}
         }
         Object result = forward(proxy, target, method, arguments);
+        if (first instanceof Integer level && method.getName().equals("setTransactionIsolation")) {
+            watch.afterIsolation(level);
+        }
         if (ends) {
             cursors.clear();
             watch.afterEnd(begins);

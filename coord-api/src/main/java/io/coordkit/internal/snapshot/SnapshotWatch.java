@@ -11,6 +11,7 @@ import java.sql.Statement;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
@@ -35,9 +36,9 @@ public final class SnapshotWatch {
     private final TransactionHistory history = new TransactionHistory();
     private final BooleanSupplier isReadOnly;
     private final boolean isLent;
+    private final SessionIsolation isolation;
     private boolean seesBeginning;
     private @Nullable Optional<Dialect> dialect;
-    private @Nullable Boolean isRepeatable;
 
     /** A connection under a watch. */
     public interface Watched {
@@ -45,14 +46,18 @@ public final class SnapshotWatch {
         Connection unwatched();
     }
 
-    private SnapshotWatch(BooleanSupplier isReadOnly, boolean isLent) {
+    private SnapshotWatch(BooleanSupplier isReadOnly, boolean isLent, AtomicBoolean isPoolRepeatable) {
+        this.isolation = new SessionIsolation(isPoolRepeatable);
         this.isReadOnly = isReadOnly;
         this.isLent = isLent;
     }
 
-    /** @param isReadOnly asks the framework. A read-only transaction keeps its snapshot */
-    public static SnapshotWatch ofApplication(BooleanSupplier isReadOnly) {
-        return new SnapshotWatch(isReadOnly, false);
+    /**
+     * @param isReadOnly asks the framework. A read-only transaction keeps its snapshot
+     * @param isPoolRepeatable where the watches of one pool note its isolation level; at first false
+     */
+    public static SnapshotWatch ofApplication(BooleanSupplier isReadOnly, AtomicBoolean isPoolRepeatable) {
+        return new SnapshotWatch(isReadOnly, false, isPoolRepeatable);
     }
 
     /**
@@ -61,7 +66,7 @@ public final class SnapshotWatch {
      * @param hasStatements whether Coordkit runs statements in it before the application does
      */
     public static Connection onLent(Connection connection, boolean hasStatements) {
-        SnapshotWatch watch = new SnapshotWatch(() -> false, true);
+        SnapshotWatch watch = new SnapshotWatch(() -> false, true, new AtomicBoolean());
         if (hasStatements) {
             watch.history.note("INSERT");
         }
@@ -140,7 +145,10 @@ public final class SnapshotWatch {
         history.dropNotes();
         history.forgetTransaction();
         seesBeginning |= isBeginning;
-        isRepeatable = null;
+    }
+
+    void afterIsolation(int level) {
+        isolation.set(level);
     }
 
     private Optional<String> newerLock() {
@@ -206,10 +214,7 @@ public final class SnapshotWatch {
         if (history.level() != TransactionHistory.Level.OF_SESSION) {
             return history.level() == TransactionHistory.Level.REPEATABLE_READ;
         }
-        if (isRepeatable == null) {
-            isRepeatable = connection.target().getTransactionIsolation() == Connection.TRANSACTION_REPEATABLE_READ;
-        }
-        return isRepeatable;
+        return isolation.isRepeatable(connection.target(), mayCommit(connection));
     }
 
     private SQLException rejection(String lock, Dialect database) {

@@ -11,6 +11,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -49,7 +50,10 @@ final class JoiningDataSource extends PoolWrapper implements JoiningSource {
     private Connection ofPool(Connection connection) {
         return TransactionScope.isOfCoordkit()
                 ? connection
-                : guarded(SnapshotWatch.ofApplication(() -> false).on(connection), null);
+                : guarded(
+                        SnapshotWatch.ofApplication(() -> false, new AtomicBoolean())
+                                .on(connection),
+                        null);
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.coordkit.internal.snapshot.SnapshotWatch;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -15,6 +16,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 final class WatchingInterceptor implements MethodInterceptor {
     private final DataSource target;
     private final boolean hasJta;
+    private final AtomicBoolean isRepeatable = new AtomicBoolean();
     private volatile @Nullable DataSource proxy;
 
     /** With JTA, one transaction runs on many handles. As a callback, their watch is suspended and ends with it. */
@@ -56,8 +58,15 @@ final class WatchingInterceptor implements MethodInterceptor {
     }
 
     private SnapshotWatch watchFor(Connection connection) throws SQLException {
-        SnapshotWatch own =
-                SnapshotWatch.ofApplication(TransactionSynchronizationManager::isCurrentTransactionReadOnly);
+        // A router's pools may have different isolation levels.
+        boolean isOnePool = SnapshotWatch.isOfLocalPool(connection)
+                && connection
+                        .getClass()
+                        .getPackageName()
+                        .startsWith(target.getClass().getPackageName());
+        SnapshotWatch own = SnapshotWatch.ofApplication(
+                TransactionSynchronizationManager::isCurrentTransactionReadOnly,
+                isOnePool ? isRepeatable : new AtomicBoolean());
         if (!hasJta
                 || !TransactionSynchronizationManager.isActualTransactionActive()
                 || !TransactionSynchronizationManager.isSynchronizationActive()
