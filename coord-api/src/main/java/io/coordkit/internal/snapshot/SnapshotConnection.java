@@ -69,7 +69,7 @@ final class SnapshotConnection implements InvocationHandler {
         Object[] arguments = given == null ? NO_ARGUMENTS : given;
         Object first = arguments.length == 0 ? null : arguments[0];
         if (first == SnapshotConnection.class && !method.getName().equals("equals")) {
-            return method.getName().equals("unwrap") ? this : Boolean.TRUE;
+            return method.getName().equals("unwrap") ? this : true;
         }
         boolean ends = false;
         boolean begins = false;

@@ -248,7 +248,7 @@ public final class RestrictedConnection {
         private boolean offers(Object proxy, Class<?> type) throws SQLException {
             return type.isInstance(proxy)
                     || type.isInstance(owner)
-                    || (showsDriver || SnapshotWatch.isOwnType(type)
+                    || ((showsDriver || SnapshotWatch.isOwnType(type))
                             ? ((Wrapper) target).isWrapperFor(type)
                             : target instanceof Connection && driver.offers(type));
         }

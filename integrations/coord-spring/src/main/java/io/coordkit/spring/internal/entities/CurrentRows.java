@@ -125,6 +125,7 @@ final class CurrentRows implements AutoCloseable {
     }
 
     /** Counts the pairs of index and element, in a form that is equal in all sessions. */
+    @SuppressWarnings("removal") // Hibernate 7 still has these types, and has no other way to them
     private Map<List<?>, Integer> contents(CollectionPersister role, Object elements) {
         Map<List<?>, Integer> counts = new HashMap<>();
         Map<?, ?> indexed = elements instanceof Map<?, ?> map ? map : byPosition(elements);

@@ -67,6 +67,7 @@ final class InPlaceReload {
     }
 
     /** Returns false if the collection has unsaved changes, or cannot take other elements. */
+    @SuppressWarnings("removal") // Hibernate 7 still has the collection's type
     static boolean collection(SessionImplementor session, PersistentCollection<?> old) {
         PersistenceContext context = session.getPersistenceContextInternal();
         CollectionEntry known = context.getCollectionEntry(old);
