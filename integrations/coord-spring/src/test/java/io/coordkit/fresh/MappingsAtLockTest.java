@@ -47,6 +47,23 @@ class MappingsAtLockTest {
     @Embeddable
     record Key(int shop, int aisle) implements Serializable {}
 
+    static final class ShelfKey implements Serializable {
+        private static final long serialVersionUID = 1;
+
+        int shop;
+        int aisle;
+
+        @Override
+        public boolean equals(@Nullable Object other) {
+            return other instanceof ShelfKey key && shop == key.shop && aisle == key.aisle;
+        }
+
+        @Override
+        public int hashCode() {
+            return aisle;
+        }
+    }
+
     @Embeddable
     record Price(int cents, String currency) {}
 
@@ -58,7 +75,7 @@ class MappingsAtLockTest {
     }
 
     @Entity(name = "Shelf")
-    @IdClass(Key.class)
+    @IdClass(ShelfKey.class)
     static class Shelf {
         @Id
         int shop;
@@ -130,7 +147,8 @@ class MappingsAtLockTest {
         second.price = new Price(5, "EUR");
         second.cover = new byte[] {2};
         second.labels.words.add("new");
-        Shelf shelf = session.find(Shelf.class, new Key(0, 1));
+        Shelf shelf =
+                session.createQuery("from Shelf where aisle = 1", Shelf.class).getSingleResult();
         shelf.best = second;
         shelf.articles.addFirst(second);
         session.find(Bin.class, new Key(1, 1)).prices.put("book", second.price);
