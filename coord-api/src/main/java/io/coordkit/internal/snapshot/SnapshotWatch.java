@@ -14,7 +14,6 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps code under a lock from reading a snapshot that is older than the lock, in a writing transaction under
@@ -38,7 +37,8 @@ public final class SnapshotWatch {
     private final boolean isLent;
     private final SessionIsolation isolation;
     private boolean seesBeginning;
-    private @Nullable Optional<Dialect> dialect;
+    private Optional<Dialect> dialect = Optional.empty();
+    private boolean knowsDatabase;
 
     /** A connection under a watch. */
     public interface Watched {
@@ -53,6 +53,8 @@ public final class SnapshotWatch {
     }
 
     /**
+     * Returns a watch for the connections of one transaction of the application.
+     *
      * @param isReadOnly asks the framework. A read-only transaction keeps its snapshot
      * @param isPoolRepeatable where the watches of one pool note its isolation level; at first false
      */
@@ -168,12 +170,13 @@ public final class SnapshotWatch {
     }
 
     private Optional<Dialect> dialect(SnapshotConnection connection) throws SQLException {
-        if (dialect == null) {
+        if (!knowsDatabase) {
             try {
                 dialect = Optional.of(Dialect.of(connection.target()));
             } catch (ConfigurationException unsupported) {
                 dialect = Optional.empty();
             }
+            knowsDatabase = true;
         }
         return dialect;
     }

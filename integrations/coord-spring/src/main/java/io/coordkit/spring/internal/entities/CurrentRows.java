@@ -82,7 +82,7 @@ final class CurrentRows implements AutoCloseable {
     }
 
     private boolean differ(Type type, @Nullable Object loaded, @Nullable Object row) {
-        if (type.isCollectionType() || EntityStates.isUnfetched(loaded) || (loaded == null && row == null)) {
+        if (type.isCollectionType() || (loaded == null ? row == null : EntityStates.isUnfetched(loaded))) {
             return false;
         }
         if (loaded == null || row == null || EntityStates.isUnfetched(row)) {

@@ -38,7 +38,7 @@ public final class EntitiesAtLock {
         this.grantedAt = grantedAt;
     }
 
-    /** @param resources those that Spring has bound to this thread */
+    /** Reloads the sessions among the resources that Spring has bound to this thread. */
     public static void reload(Collection<Object> resources, String lock, long grantedAt) {
         for (SessionImplementor session : ViewSessions.among(resources)) {
             new EntitiesAtLock(session, lock, grantedAt).reload();

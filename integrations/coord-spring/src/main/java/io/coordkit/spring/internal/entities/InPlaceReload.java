@@ -99,7 +99,7 @@ final class InPlaceReload {
 
     /** A bag's own {@code equals} compares only the identity. */
     private static boolean isAlike(Object one, Object other) {
-        return one instanceof List<?> first && other instanceof List<?> second
+        return (one instanceof List<?> first && other instanceof List<?> second)
                 ? Arrays.equals(first.toArray(), second.toArray())
                 : one.equals(other);
     }

@@ -100,9 +100,7 @@ final class OutdatedEntity implements EntityEntryExtraState {
                 && PropertyChanges.unsaved(session, entity, entry).findAny().isPresent();
         List<PersistentCollection<?>> written = collections.stream()
                 .<PersistentCollection<?>>map(PersistentCollection.class::cast)
-                .filter(each -> context.getCollectionEntry(each) instanceof CollectionEntry known
-                        && known.getLoadedPersister() != null
-                        && EntityCopy.isChanged(each, known))
+                .filter(each -> isChanged(each, context.getCollectionEntry(each)))
                 .toList();
         if (!writesRow && written.isEmpty()) {
             return;
@@ -123,6 +121,10 @@ final class OutdatedEntity implements EntityEntryExtraState {
         }
         rowMayDiffer &= !writesRow;
         written.forEach(collections::remove);
+    }
+
+    private static boolean isChanged(PersistentCollection<?> collection, @Nullable CollectionEntry known) {
+        return known != null && known.getLoadedPersister() != null && EntityCopy.isChanged(collection, known);
     }
 
     @Override

@@ -35,7 +35,7 @@ final class SubclassProxies {
 
     static Connection of(Class<?> type, InvocationHandler handler) {
         Factory proxy = (Factory) INSTANCES.newInstance(SUBCLASSES.get(type), true);
-        MethodInterceptor forward = (self, method, arguments, unused) -> handler.invoke(self, method, arguments);
+        MethodInterceptor forward = (self, method, arguments, _) -> handler.invoke(self, method, arguments);
         proxy.setCallbacks(new Callback[] {forward, NoOp.INSTANCE});
         return (Connection) proxy;
     }
