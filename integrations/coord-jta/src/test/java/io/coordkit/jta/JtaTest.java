@@ -220,16 +220,16 @@ class JtaTest {
                     .set("coordkit.tcc.log-timeout", "2s")
                     .open()) {
                 long began = System.nanoTime();
-                    var outcome = kit.tcc()
-                            .begin(locked)
-                            .timeout(limit)
-                            .run(tx -> tx.enlist(IDLE, ""), (connection, branch) -> {
-                                writers.add(Thread.currentThread());
-                                update(pool, locked);
-                            });
-                    assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(limit.multipliedBy(10));
-                    assertThat(outcome).isNotInstanceOf(Outcome.Committed.class);
- forgotten.rollback();
+                var outcome = kit.tcc()
+                        .begin(locked)
+                        .timeout(limit)
+                        .run(tx -> tx.enlist(IDLE, ""), (connection, branch) -> {
+                            writers.add(Thread.currentThread());
+                            update(pool, locked);
+                        });
+                assertThat(Duration.ofNanos(System.nanoTime() - began)).isLessThan(limit.multipliedBy(10));
+                assertThat(outcome).isNotInstanceOf(Outcome.Committed.class);
+                forgotten.rollback();
             }
             Patiently.await(
                     "all connections are back", TIMEOUT, () -> pool.getMetrics().activeCount() == 0);
@@ -416,9 +416,14 @@ class JtaTest {
                 assertThatThrownBy(() -> outbox.inTransaction(connection -> true))
                         .hasMessageContaining("Jta.dataSource");
                 assertThatThrownBy(() -> kit.sagas().find(mine)).hasMessageContaining("Jta.dataSource");
-                assertThatThrownBy(() -> kit.tcc().begin(written).run(tx -> tx.enlist(IDLE, ""))).hasMessageContaining("Jta.dataSource");
- update(pool, mine); });
- kit.tcc().begin(written).run(tx -> tx.enlist(IDLE, ""), (connection, branch) -> update(connection, written)).orElseThrow();
+                assertThatThrownBy(() -> kit.tcc().begin(written).run(tx -> tx.enlist(IDLE, "")))
+                        .hasMessageContaining("Jta.dataSource");
+                update(pool, mine);
+            });
+            kit.tcc()
+                    .begin(written)
+                    .run(tx -> tx.enlist(IDLE, ""), (connection, branch) -> update(connection, written))
+                    .orElseThrow();
         } finally {
             System.setErr(before);
         }

@@ -4,16 +4,20 @@ import static io.coordkit.joining.Bank.DEBIT;
 import static io.coordkit.joining.Bank.MAX_WAIT;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertDoesNotThrow;
 
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.Coordkit;
 import io.coordkit.joining.JoiningExample.Accounts;
+import io.coordkit.lock.FencedLock;
 import io.coordkit.lock.Hold;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.spring.Warnings;
 import io.coordkit.txn.Codec;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.tcc.TccSteps;
 import io.coordkit.txn.twophase.XaDatabase;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -394,6 +398,36 @@ abstract class JoiningContract {
     @Test
     void messagesAndSagas_ofATransactionalMethod_joinTheBranch() throws Exception {
         assertRowsJoin("spring", work -> transaction().executeWithoutResult(status -> work.run()));
+    }
+
+    @Test
+    void tccAndAnUnlock_endWithTheBody() throws Exception {
+        ParticipantType<String, Void> gifts = ParticipantType.of("gifts", Codec.text());
+        List<String> ends = new CopyOnWriteArrayList<>();
+        FencedLock lock = bank.kit.locks().mutex("gifts").asReentrantLock();
+        TccSteps<String, Void> steps = TccSteps.of(
+                (_, _) -> null,
+                (_, _, _) -> ends.add("confirmed, locked " + lock.isLocked()),
+                (_, _, _) -> ends.add("cancelled, locked " + lock.isLocked()));
+        try (Coordkit shop = Coordkit.on(bank.source("northPool"))
+                .name("gifts")
+                .participant(gifts, steps)
+                .open()) {
+            assertAtomic(() -> {
+                lock.lock();
+                try {
+                    bank.sql("north").update(DEBIT);
+                } finally {
+                    lock.unlock();
+                }
+                assertDoesNotThrow(() -> shop.tcc()
+                        .begin(Bank.newId())
+                        .timeout(MAX_WAIT)
+                        .run(tx -> tx.enlist(gifts, "pen"))
+                        .orElseThrow());
+            });
+        }
+        assertThat(ends).containsExactly("cancelled, locked true", "confirmed, locked true");
     }
 
     /** Stores a message, a saga and the ID of an inbox, first in a transfer that fails. */

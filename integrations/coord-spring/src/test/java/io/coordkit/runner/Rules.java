@@ -178,7 +178,8 @@ final class Rules {
         boolean joinsCaller = cell.place() == Place.OWN_WRITES;
         other.executeWithoutResult(status -> {
             if (joinsCaller) {
-                assertThat(cell.call(connection -> {})).hasMessageContaining("the log is not in that transaction's database");
+                assertThat(cell.call(connection -> {}))
+                        .hasMessageContaining("the log is not in that transaction's database");
                 cell.assertEffects(0);
             } else {
                 cell.assertCommits(1, connection -> {});

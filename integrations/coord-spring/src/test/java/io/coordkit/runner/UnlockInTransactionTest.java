@@ -161,14 +161,14 @@ class UnlockInTransactionTest {
         for (boolean isUnlockedFirst : List.of(true, false)) {
             Mutex mutex = locks.mutex("lost " + isUnlockedFirst);
             assertThatThrownBy(() -> inTransaction(() -> {
-                        try (Hold hold = mutex.withLease(Duration.ofMillis(500)).acquire(WAIT)) {
-                            if (isUnlockedFirst) {
-                                hold.close();
-                            }
-                            Patiently.await(
-                                    "the lease has ended",
-                                    () -> !mutex.asReentrantLock().isLocked());
+                        Hold hold = mutex.withLease(Duration.ofMillis(500)).acquire(WAIT);
+                        if (isUnlockedFirst) {
+                            hold.close();
                         }
+                        Patiently.await(
+                                "the lease has ended",
+                                () -> !mutex.asReentrantLock().isLocked());
+                        hold.close();
                     }))
                     .isInstanceOf(LockLostException.class);
         }

@@ -153,7 +153,7 @@ public final class CoordinatorEngine implements AutoCloseable {
                         () -> new IllegalStateException("Transaction '" + gid + "' was not run. It must commit with"
                                 + " the transaction around it, but the log is not in that transaction's database. Keep the log"
                                 + " there, as with coordkit.tcc.log=app:database, or under JTA with Jta.dataSource."
- + " Or call run outside of the transaction, for"
+                                + " Or call run outside of the transaction, for"
                                 + " example in a method with propagation NOT_SUPPORTED. If the transaction only reads, mark it"
                                 + " as readOnly"));
         return new JoinedCommit<>(transactions, runtime, caller, table, work);
