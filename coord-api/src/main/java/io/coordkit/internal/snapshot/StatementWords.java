@@ -71,7 +71,9 @@ final class StatementWords {
     boolean leavesTrace() {
         // A commit changes no variable of MySQL. It does reset those of PostgreSQL's SET LOCAL.
         boolean setsVariable = locksReadLatest && kind.equals("SET") && !words.contains("AUTOCOMMIT");
-        return QUERIES.contains(kind) || setsVariable ? locksOrWrites || hasUnknownCall : !ABOUT_SCHEMA.contains(kind);
+        return (QUERIES.contains(kind) || setsVariable)
+                ? (locksOrWrites || hasUnknownCall)
+                : !ABOUT_SCHEMA.contains(kind);
     }
 
     private String word(int index) {
