@@ -1,10 +1,10 @@
 package io.coordkit.sql;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.framework.JoinedHandle;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.sql.ApplicationColumns;
 import io.coordkit.internal.sql.Dialect;
-import io.coordkit.internal.sql.JoinedHandle;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.lock.Hold;

@@ -3,7 +3,6 @@ package io.coordkit.internal.framework;
 import io.coordkit.ConfigurationException;
 import io.coordkit.StepHook;
 import io.coordkit.internal.logging.LogContext;
-import io.coordkit.internal.sql.Statements;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -171,8 +170,7 @@ public interface ApplicationFramework {
          * @param withoutManager Coordkit may try this first, for example on an exhausted pool. It either commits
          *     {@link #onLentConnection}, or returns false because the code needs its manager
          */
-        void onFrameworkConnection(Statements.Call<?> transaction, Statements.Call<Boolean> withoutManager)
-                throws SQLException;
+        void onFrameworkConnection(Run transaction, Run withoutManager) throws SQLException;
 
         /** Returns the wrapper through which the framework should send as many statements as it can. */
         Connection adopt(Connection ofFramework) throws SQLException;
@@ -276,6 +274,12 @@ public interface ApplicationFramework {
     /** A data source, or the steps of a participant, that bring their framework with a chosen transaction manager. */
     interface Source {
         ApplicationFramework framework();
+    }
+
+    /** Runs a transaction, and returns whether it has committed. */
+    @FunctionalInterface
+    interface Run {
+        boolean commits() throws SQLException;
     }
 
     /** Uses the connection of a transaction. */

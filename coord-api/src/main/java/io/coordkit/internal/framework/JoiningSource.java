@@ -1,6 +1,5 @@
 package io.coordkit.internal.framework;
 
-import io.coordkit.internal.sql.JoinedHandle;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Wrapper;

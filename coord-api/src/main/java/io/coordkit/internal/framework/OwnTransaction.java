@@ -1,6 +1,5 @@
 package io.coordkit.internal.framework;
 
-import io.coordkit.txn.TxnException;
 import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.List;
@@ -56,7 +55,7 @@ public abstract class OwnTransaction implements ThreadTransaction {
 
     @Override
     public final void rollBack(String reason, @Nullable Throwable cause) {
-        fail(new TxnException(reason, cause));
+        fail(new IllegalStateException(reason, cause));
     }
 
     @Override

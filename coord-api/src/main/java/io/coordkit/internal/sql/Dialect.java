@@ -244,9 +244,7 @@ public interface Dialect {
     String insertUnlessTableLocked();
 
     /** Follows an insert if a duplicate key would end its transaction. The insert then writes no row instead. */
-    default String unlessDuplicate() {
-        return "";
-    }
+    String unlessDuplicate();
 
     /**
      * Follows the condition of a query, which then ends only when the matching rows would survive a failover. Its result

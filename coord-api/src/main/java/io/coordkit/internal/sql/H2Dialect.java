@@ -258,6 +258,11 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
+    public String unlessDuplicate() {
+        return "";
+    }
+
+    @Override
     public String insertUnlessTableLocked() {
         return "INSERT";
     }

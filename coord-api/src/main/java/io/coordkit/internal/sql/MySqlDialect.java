@@ -386,6 +386,11 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
+    public String unlessDuplicate() {
+        return "";
+    }
+
+    @Override
     public String insertUnlessTableLocked() {
         return this == MARIADB
                 ? onMariaDbWith("lock_wait_timeout=1", "INSERT")

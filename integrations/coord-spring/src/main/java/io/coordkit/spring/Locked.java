@@ -77,9 +77,10 @@ import java.lang.annotation.Target;
  * released when the method returns.
  *
  * <p>The thread that completes the result waits up to 1 s for the release, so callbacks such as {@code thenApply} find
- * the lock free, and see that thread's thread-local values. It does not wait if it has an open Spring transaction, if
+ * the lock free, and see that thread's thread-local values. It does not wait if
  * it is an event loop (any library's subclass of {@code Thread}), or while an earlier release is overdue. The callbacks
- * then usually run on a Coordkit thread.
+ * then usually run on a Coordkit thread. If the thread has an open transaction, it does not wait either, and a transaction
+ * that may write keeps the lock until it ends.
  *
  * <p>With JDBC or JPA, {@code @Transactional} commits as soon as the method returns its future. If the caller has begun
  * a reactive transaction, the lock can be released before its commit, so lock the method that begins it.

@@ -17,6 +17,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.AfterEach;
@@ -47,6 +48,7 @@ class LockedReleaseTest {
     /** Acknowledges no release until the test allows it. */
     static class SilentStore {
         volatile CompletableFuture<Void> acknowledged = new CompletableFuture<>();
+        final AtomicInteger releases = new AtomicInteger();
 
         @Bean
         LockClient locks() {
@@ -60,7 +62,11 @@ class LockedReleaseTest {
                 if (result instanceof Candidacy request) {
                     return silent(request, Candidacy.class);
                 }
-                return call.getMethod().getName().equals("abandon") ? acknowledged : result;
+                if (!call.getMethod().getName().equals("abandon")) {
+                    return result;
+                }
+                releases.incrementAndGet();
+                return acknowledged;
             });
             proxy.setTarget(target);
             return proxy.getProxy();
@@ -145,11 +151,19 @@ class LockedReleaseTest {
     }
 
     @Test
-    void aTransactionThatEndsTheWork_doesNotWaitForTheRelease() {
+    void aTransactionThatEndsTheWork_keepsTheLock_andDoesNotWaitForItsRelease() {
         TransactionTemplate transaction =
                 new TransactionTemplate(new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
-        assertThat(threadOfCallback("transaction", end -> transaction.executeWithoutResult(status -> end.run())))
-                .isNotEqualTo(Thread.currentThread().getName());
+
+        CompletableFuture<String> work = new CompletableFuture<>();
+        CompletableFuture<String> result = application.bean(Orders.class).later("transaction", work);
+        Patiently.await("the start of the work", MAX_WAIT, () -> work.getNumberOfDependents() > 0);
+        transaction.executeWithoutResult(status -> {
+            work.complete("placed");
+            assertThat(result).succeedsWithin(MAX_WAIT);
+            assertThat(store.releases).hasValue(0);
+        });
+        Patiently.await("the release", MAX_WAIT, () -> store.releases.get() == 1);
     }
 
     /** Ends the work of a locked method on the executor, and returns the thread on which the caller's callback runs. */

@@ -1,6 +1,6 @@
 package io.coordkit.jdbc.internal.runner;
 
-import io.coordkit.internal.sql.JoinedHandle;
+import io.coordkit.internal.framework.JoinedHandle;
 import io.coordkit.internal.sql.WatchedConnection;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Method;

@@ -97,11 +97,12 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     }
 
     @Override
-    public void onFrameworkConnection(Statements.Call<?> transaction, Statements.Call<Boolean> withoutManager)
+    public void onFrameworkConnection(ApplicationFramework.Run transaction, ApplicationFramework.Run withoutManager)
             throws SQLException {
-        Statements.Call<Boolean> withManager = () ->
-                (work.shortcut().isPresent() && runner.executor.once(this::takesShortcut)) || untilEnded(transaction);
-        search().forManager(withManager, withoutManager);
+        Statements.Call<Boolean> withManager =
+                () -> (work.shortcut().isPresent() && runner.executor.once(this::takesShortcut))
+                        || untilEnded(transaction::commits);
+        search().forManager(withManager, withoutManager::commits);
     }
 
     private ConnectionSearch search() {

@@ -1,4 +1,4 @@
-package io.coordkit.internal.sql;
+package io.coordkit.internal.framework;
 
 /** A connection that has joined a transaction. It only simulates auto-commit. */
 public interface JoinedHandle {
