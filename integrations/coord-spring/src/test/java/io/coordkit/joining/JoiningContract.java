@@ -370,7 +370,7 @@ abstract class JoiningContract {
     }
 
     @Test
-    void localWorkOfTcc_inTheBody_commitsWithItsOwnDecision_alsoBehindAWrapper() {
+    void localWorkOfTcc_inTheBody_isRolledBackWithIt_alsoBehindAWrapper() {
         DataSource wrapped = new LazyConnectionDataSourceProxy(bank.source("south"));
         try (Coordkit other = Coordkit.on(wrapped).open()) {
             assertThatThrownBy(() -> bank.begin().run(tx -> {
@@ -389,10 +389,7 @@ abstract class JoiningContract {
                         throw new IllegalStateException("planned");
                     }))
                     .hasMessage("planned");
-            assertThat(other.tcc().outcome("inner").orElseThrow().state().isCommit())
-                    .isTrue();
-        }
-        assertThat(bank.balances()).containsExactly(100, 30);
+            assertThat(other.tcc().outcome("inner").orElseThrow().state().isCommit()).isFalse(); } assertThat(bank.balances()).containsExactly(100, 100);
     }
 
     @Test

@@ -175,11 +175,11 @@ final class Rules {
         JdbcTemplate invoices = new JdbcTemplate(shop.otherDatabase);
         TransactionTemplate other = new TransactionTemplate(shop.otherManager);
         Runnable write = () -> invoices.update("INSERT INTO invoice VALUES (?)", cell.id());
-        boolean joinsCaller = cell.place() == Place.OWN_WRITES;
+        boolean joinsCaller = cell.place() == Place.OWN_WRITES || cell.place() == Place.LOCAL_STEP;
         other.executeWithoutResult(status -> {
             if (joinsCaller) {
                 assertThat(cell.call(connection -> {}))
-                        .hasMessageContaining("the log is not in that transaction's database");
+                        .hasMessageContaining("in that transaction's database");
                 cell.assertEffects(0);
             } else {
                 cell.assertCommits(1, connection -> {});

@@ -29,7 +29,7 @@ public final class JoiningSources {
     public static Stream<JoiningSource> of(DataSource source) {
         return JoiningSource.behind(source)
                 .map(Stream::of)
-                .orElseGet(() -> all().filter(each -> each.pool().equals(source)));
+                .orElseGet(() -> all().filter(each -> each.pool().equals(JoiningSource.poolOf(source))));
     }
 
     public static Stream<JoiningSource> all() {
