@@ -117,6 +117,12 @@ public interface ApplicationFramework {
         return Optional.empty();
     }
 
+    /**
+     * Commits what a listener has written on the connection of this thread's ended transaction. The framework would do
+     * that only after the listener's locks are released. Does not throw.
+     */
+    default void commitLateWrites() {}
+
     /** Whether this thread runs the listeners of its ended transaction on the data source. */
     default boolean hasEnded(DataSource source) {
         return false;

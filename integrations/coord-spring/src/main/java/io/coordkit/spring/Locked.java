@@ -92,8 +92,7 @@ import java.lang.annotation.Target;
  * <ul>
  *   <li>The commit happens after the method has returned its future or publisher.
  *   <li>The transaction is reactive, or runs in a {@code suspend} function.
- *   <li>A {@code BEFORE_COMMIT} event listener calls the {@code @Locked} method, and no earlier call in that
- *       transaction has acquired the lock.
+ *
  * </ul>
  *
  * <h2>With {@code @Scheduled}</h2>

@@ -389,7 +389,10 @@ abstract class JoiningContract {
                         throw new IllegalStateException("planned");
                     }))
                     .hasMessage("planned");
-            assertThat(other.tcc().outcome("inner").orElseThrow().state().isCommit()).isFalse(); } assertThat(bank.balances()).containsExactly(100, 100);
+            assertThat(other.tcc().outcome("inner").orElseThrow().state().isCommit())
+                    .isFalse();
+        }
+        assertThat(bank.balances()).containsExactly(100, 100);
     }
 
     @Test

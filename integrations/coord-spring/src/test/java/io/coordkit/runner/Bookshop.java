@@ -26,6 +26,7 @@ import org.junit.jupiter.api.function.Executable;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -40,6 +41,7 @@ final class Bookshop implements AutoCloseable {
 
     final Coordkit kit;
     final JdbcTemplate outside;
+    final JdbcTransactionManager otherManager = new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:"));
     final HikariDataSource pool = new HikariDataSource();
 
     /** Runs before each step, with the order's ID and a text such as {@code stock sold}. */
@@ -67,6 +69,7 @@ final class Bookshop implements AutoCloseable {
         if (spring != null) {
             spring.registerBean(DataSource.class, () -> pool);
             stack.register(spring, pool);
+            spring.registerBean("other", JdbcTransactionManager.class, () -> otherManager);
             spring.refresh();
         }
         kit = Coordkit.on(jta == null ? pool : Jta.dataSource(jta.pool, JtaApplication.MANAGER))

@@ -178,8 +178,7 @@ final class Rules {
         boolean joinsCaller = cell.place() == Place.OWN_WRITES || cell.place() == Place.LOCAL_STEP;
         other.executeWithoutResult(status -> {
             if (joinsCaller) {
-                assertThat(cell.call(connection -> {}))
-                        .hasMessageContaining("in that transaction's database");
+                assertThat(cell.call(connection -> {})).hasMessageContaining("in that transaction's database");
                 cell.assertEffects(0);
             } else {
                 cell.assertCommits(1, connection -> {});

@@ -33,9 +33,9 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.springframework.jdbc.core.JdbcTemplate;
-import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronization;
@@ -280,8 +280,7 @@ abstract class TccInTransactionContract {
     @Test
     void transactionInAnotherDatabase_isRejectedBeforeAnyTry_unlessItOnlyReads() {
         Bookshop shop = shop(Stack.JDBC);
-        TransactionTemplate other =
-                new TransactionTemplate(new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
+        TransactionTemplate other = new TransactionTemplate(shop.otherManager);
         assertThatThrownBy(() -> other.executeWithoutResult(_ -> Bookshop.unchecked(() -> shop.sell("elsewhere"))))
                 .hasMessageContainingAll("'elsewhere' was not run", "app:database", "readOnly");
         assertThat(shop.state("elsewhere")).isEmpty();
@@ -311,6 +310,43 @@ abstract class TccInTransactionContract {
                         })))
                 .isNull();
         assertThat(shop.state("redelivered")).isEqualTo("sold sold");
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"JDBC", "JPA"})
+    void listeners_joinBeforeTheCommit_andNotAfterIt(Stack stack) {
+        Bookshop shop = shop(stack);
+        assertThat(shop.inTransaction(() -> {
+                    shop.storeOrder("refused-late");
+                    TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                        @Override
+                        public void beforeCommit(boolean readOnly) {
+                            Bookshop.unchecked(() -> shop.sell("refused-late"));
+                        }
+
+                        @Override
+                        public void afterCompletion(int status) {
+                            var _ = shop.inTransaction(() -> shop.sell("afterwards")); // joins the ended transaction
+                        }
+                    });
+                }))
+                .hasMessageContaining("'refused-late' was aborted");
+        assertThat(Stream.of("refused-late", "afterwards").map(shop::state)).containsExactly("", "sold sold");
+    }
+
+    @Test
+    void insideAnotherManagersTransaction_theOneOnTheLogsDataSourceIsJoined() {
+        Bookshop shop = shop(Stack.JDBC);
+        List<String> seen = new ArrayList<>();
+        var _ = shop.inTransaction(() -> {
+            new TransactionTemplate(shop.otherManager)
+                    .executeWithoutResult(
+                            _ -> Bookshop.unchecked(() -> shop.sell("outer").orElseThrow()));
+            seen.add(shop.state("outer"));
+            throw new Bookshop.Failure();
+        });
+        assertThat(seen).containsExactly("reserved reserved");
+        assertThat(shop.state("outer")).isEqualTo(FREE);
     }
 
     @Test

@@ -26,13 +26,19 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.function.Executable;
 import org.springframework.context.annotation.AnnotationConfigApplicationContext;
+import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.support.JdbcTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** An unlock inside a transaction takes effect when that transaction ends. */
 class UnlockInTransactionTest {
     private static final Duration WAIT = Duration.ofSeconds(5);
+
+    private static final String URL = "jdbc:h2:mem:unlocks;DB_CLOSE_DELAY=-1";
+    private static final DataSource database = new DriverManagerDataSource(URL);
 
     private static AnnotationConfigApplicationContext context;
     private static LockClient locks;
@@ -45,9 +51,17 @@ class UnlockInTransactionTest {
 
     @BeforeAll
     static void start() {
-        DataSource database = new DriverManagerDataSource("jdbc:h2:mem:");
+
         context = SmallApplication.with(Methods.class, "coordkit.locks.uri=memory:unlocks");
-        context.registerBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(database));
+        context.registerBean(
+                "main",
+                JdbcTransactionManager.class,
+                () -> new JdbcTransactionManager(database),
+                bean -> bean.setPrimary(true));
+        context.registerBean(
+                "other",
+                JdbcTransactionManager.class,
+                () -> new JdbcTransactionManager(new DriverManagerDataSource("jdbc:h2:mem:")));
         context.refresh();
         locks = context.getBean(LockClient.class);
         transaction = new TransactionTemplate(context.getBean(JdbcTransactionManager.class));
@@ -172,6 +186,56 @@ class UnlockInTransactionTest {
                     }))
                     .isInstanceOf(LockLostException.class);
         }
+    }
+
+    @Test
+    void transactionOfAnotherManager_keepsTheLockForTheOuterOne_alsoIfItOnlyReads() {
+        for (boolean isReadOnly : List.of(false, true)) {
+            Mutex mutex = locks.mutex("managers " + isReadOnly);
+            TransactionTemplate inner = new TransactionTemplate(context.getBean("other", JdbcTransactionManager.class));
+            inner.setReadOnly(isReadOnly);
+            inTransaction(() -> {
+                inner.executeWithoutResult(_ -> lockAndUnlock(mutex.asLock()));
+                assertThat(isFree(mutex)).isFalse();
+            });
+            Bookshop.unchecked(() -> assertThat(isFree(mutex)).isTrue());
+        }
+    }
+
+    @Test
+    void listenerAfterTheCommit_commitsItsWritesBeforeItsUnlock() {
+        JdbcTemplate jdbc = new JdbcTemplate(new DriverManagerDataSource(URL));
+        jdbc.execute("CREATE TABLE late (n INT)");
+        List<Object> seen = new ArrayList<>();
+        inTransaction(() -> TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+            @Override
+            public void afterCompletion(int status) {
+                inTransaction(() -> {
+                    try (Hold _ = locks.mutex("late").acquire(WAIT)) {
+                        new JdbcTemplate(database).update("INSERT INTO late VALUES (1)");
+                    }
+                    seen.addAll(jdbc.queryForList("SELECT n FROM late", Integer.class));
+                });
+            }
+        }));
+        assertThat(seen).containsExactly(1);
+    }
+
+    @Test
+    void lossInAListenerBeforeTheCommit_rollsBack() {
+        Mutex mutex = locks.mutex("listener");
+        assertThatThrownBy(() -> inTransaction(() ->
+                        TransactionSynchronizationManager.registerSynchronization(new TransactionSynchronization() {
+                            @Override
+                            public void beforeCommit(boolean readOnly) {
+                                lockAndUnlock(
+                                        mutex.withLease(Duration.ofMillis(500)).asLock());
+                                Patiently.await(
+                                        "the lease has ended",
+                                        () -> !mutex.asReentrantLock().isLocked());
+                            }
+                        })))
+                .isInstanceOf(LockLostException.class);
     }
 
     @Test

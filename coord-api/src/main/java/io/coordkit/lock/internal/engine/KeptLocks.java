@@ -1,5 +1,6 @@
 package io.coordkit.lock.internal.engine;
 
+import io.coordkit.internal.framework.Frameworks;
 import io.coordkit.internal.framework.ThreadTransaction;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockLostException;
@@ -21,9 +22,15 @@ final class KeptLocks {
 
     /** Call this before a hold closes. If its lock is lost before the commit, the transaction is rolled back. */
     void keep(LockHold closing) {
-        ThreadTransaction transaction =
-                closing.guardsData() ? ThreadTransaction.writing().orElse(null) : null;
-        if (transaction == null || closing.sharesLockWith(find(closing.id()))) {
+        if (!closing.guardsData() || closing.awaitsCommit()) {
+            return;
+        }
+        ThreadTransaction transaction = ThreadTransaction.writing().orElse(null);
+        if (transaction == null) {
+            Frameworks.ON_CLASS_PATH.commitLateWrites();
+            return;
+        }
+        if (closing.sharesLockWith(find(closing.id()))) {
             return;
         }
         LockHold kept;

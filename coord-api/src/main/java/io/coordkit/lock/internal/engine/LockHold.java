@@ -32,6 +32,7 @@ final class LockHold implements Hold, AwaitedRelease {
     private volatile @Nullable Thread thread;
 
     private volatile boolean boundToThread;
+    private volatile boolean awaitsCommit;
     private volatile @Nullable LocksInUse users;
 
     LockHold(LockDriver lock, LockOwnership ownership) {
@@ -150,12 +151,17 @@ final class LockHold implements Hold, AwaitedRelease {
 
     /** Notes that this hold stays open only until a transaction ends. */
     void awaitCommit() {
+        awaitsCommit = true;
         leaveUsers();
         lock.update(state -> {
             if (!isClosed()) {
                 ownership.awaitsCommit(this);
             }
         });
+    }
+
+    boolean awaitsCommit() {
+        return awaitsCommit;
     }
 
     /** Returns whether no code works under any hold of this lock. */

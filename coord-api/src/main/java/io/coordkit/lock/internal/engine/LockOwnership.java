@@ -107,6 +107,14 @@ final class LockOwnership {
 
     void awaitsCommit(LockHold hold) {
         awaitingCommit.add(hold);
+        forgetUserIfIdle();
+    }
+
+    /** Until the thread takes a kept lock again, it may load old data. */
+    private void forgetUserIfIdle() {
+        if (onlyAwaitsCommit()) {
+            lastUser = null;
+        }
     }
 
     boolean onlyAwaitsCommit() {
@@ -128,6 +136,7 @@ final class LockOwnership {
         withThread.remove(hold);
         awaitingCommit.remove(hold);
         openHolds--;
+        forgetUserIfIdle();
         return openHolds == 0;
     }
 

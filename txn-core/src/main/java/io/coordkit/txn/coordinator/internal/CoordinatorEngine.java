@@ -147,16 +147,19 @@ public final class CoordinatorEngine implements AutoCloseable {
      * @throws IllegalStateException if the log is not in the database of that transaction
      */
     public <T> DecisionWriter<T> writerFor(ThreadTransaction caller, String gid, @Nullable LocalWork<T> work) {
-        LogOfCaller table = Optional.of(runtime.log().access())
-                .flatMap(access -> access instanceof SqlLogAccess sql ? LogOfCaller.in(caller, sql) : Optional.empty())
-                .orElseThrow(
-                        () -> new IllegalStateException("Transaction '" + gid + "' was not run. It must commit with"
-                                + " the transaction around it, but the log is not in that transaction's database. Keep the log"
-                                + " there, as with coordkit.tcc.log=app:database, or under JTA with Jta.dataSource."
-                                + " Or call run outside of the transaction, for"
-                                + " example in a method with propagation NOT_SUPPORTED. If the transaction only reads, mark it"
-                                + " as readOnly"));
-        return new JoinedCommit<>(transactions, runtime, caller, table, work);
+        if (runtime.log().access() instanceof SqlLogAccess sql) {
+            ThreadTransaction joined = LogOfCaller.choose(caller, sql);
+            Optional<LogOfCaller> table = LogOfCaller.in(joined, sql);
+            if (table.isPresent()) {
+                return new JoinedCommit<>(transactions, runtime, joined, table.get(), work);
+            }
+        }
+        throw new IllegalStateException("Transaction '" + gid + "' was not run. It must commit with"
+                + " the transaction around it, but the log is not in that transaction's database. Keep the log"
+                + " there, as with coordkit.tcc.log=app:database, or under JTA with Jta.dataSource."
+                + " Or call run outside of the transaction, for"
+                + " example in a method with propagation NOT_SUPPORTED. If the transaction only reads, mark it"
+                + " as readOnly");
     }
 
     /** Whether the commit of this gid waits for the end of a transaction of this thread. */

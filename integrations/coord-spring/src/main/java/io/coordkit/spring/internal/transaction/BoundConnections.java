@@ -3,12 +3,14 @@ package io.coordkit.spring.internal.transaction;
 import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.framework.ThreadTransaction;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DataSourceUtils;
@@ -76,6 +78,24 @@ final class BoundConnections {
         }
         holder.setRollbackOnly();
         return holder::isRollbackOnly;
+    }
+
+    /** The manager of JDBC leaves auto-commit off while listeners run. That of JPA does not. */
+    static void commitLateWrites() {
+        if (TransactionSynchronizationManager.isActualTransactionActive()) {
+            TransactionMark.ended().toList().forEach(mark -> {
+                try {
+                    if (mark.holder instanceof ConnectionHolder holder
+                            && holder.isSynchronizedWithTransaction()
+                            && !holder.getConnection().getAutoCommit()) {
+                        holder.getConnection().commit();
+                    }
+                } catch (SQLException | RuntimeException e) { // drivers throw both for a lost connection
+                    LoggerFactory.getLogger(BoundConnections.class)
+                            .debug("The writes of a listener could not be committed", e);
+                }
+            });
+        }
     }
 
     static boolean hasEnded(DataSource source) {

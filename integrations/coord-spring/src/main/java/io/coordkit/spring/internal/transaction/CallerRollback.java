@@ -26,15 +26,17 @@ record CallerRollback(
 
     /**
      * Lets the transaction of the current thread end with a rollback. If it was begun by an annotation, the annotated
-     * method still returns its result. If it was begun in code, its commit fails with this reason.
+     * method still returns its result. If it was begun in code, or is already committing, {@link #check} fails it.
      */
-    static void demand(String reason, @Nullable Throwable cause) {
+    static CallerRollback demand(String reason, @Nullable Throwable cause) {
         TransactionStatus ofMethod = ofAnnotatedMethod();
-        TransactionSynchronizationManager.registerSynchronization(new CallerRollback(reason, cause, ofMethod));
+        CallerRollback demand = new CallerRollback(reason, cause, ofMethod);
+        TransactionSynchronizationManager.registerSynchronization(demand);
         if (ofMethod != null) {
             ofMethod.setRollbackOnly();
             log.info("The Spring transaction of {} will be rolled back. {}", ofMethod.getTransactionName(), reason);
         }
+        return demand;
     }
 
     /** Returns the reason of a demand on this thread's transaction that no rollback has met yet. */
@@ -54,9 +56,8 @@ record CallerRollback(
     }
 
     /** Spring rolls back after this exception, but not after one of its own {@code TransactionException}s. */
-    @Override
-    public void beforeCommit(boolean readOnly) {
-        if (ofMethod == null) {
+    void check() {
+        if (isPending()) {
             throw new IllegalStateException(
                     reason + ". So the Spring transaction around it is rolled back too. To keep its writes,"
                             + " run the TCC transaction outside of it",

@@ -2,6 +2,7 @@ package io.coordkit.spring.internal.transaction;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.core.PriorityOrdered;
@@ -48,6 +49,16 @@ public final class ManagerListeners implements BeanPostProcessor, PriorityOrdere
         public void afterBegin(TransactionExecution execution, @Nullable Throwable failure) {
             if (failure == null && execution.isNewTransaction()) {
                 TransactionMark.begin(BoundConnections.holderOf(execution), isJta, execution.isReadOnly());
+            }
+        }
+
+        @Override
+        public void beforeCommit(TransactionExecution execution) {
+            TransactionMark mark = TransactionMark.innermost();
+            if (mark != null
+                    && execution.isNewTransaction()
+                    && Objects.equals(mark.holder, BoundConnections.holderOf(execution))) {
+                mark.check();
             }
         }
 

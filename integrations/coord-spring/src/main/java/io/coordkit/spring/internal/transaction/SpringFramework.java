@@ -117,6 +117,13 @@ public class SpringFramework implements ApplicationFramework {
     }
 
     @Override
+    public void commitLateWrites() {
+        if (HAS_JDBC) {
+            BoundConnections.commitLateWrites();
+        }
+    }
+
+    @Override
     public boolean hasEnded(DataSource source) {
         return HAS_JDBC && BoundConnections.hasEnded(source);
     }

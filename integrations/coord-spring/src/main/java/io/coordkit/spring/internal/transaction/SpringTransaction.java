@@ -26,9 +26,20 @@ record SpringTransaction(@Nullable TransactionMark mark, boolean isReadOnly) imp
             return Optional.empty();
         }
         TransactionMark mark = TransactionMark.innermost();
-        return mark != null && mark.hasEnded()
-                ? Optional.empty()
-                : Optional.of(new SpringTransaction(mark, isCurrentTransactionReadOnly()));
+        SpringTransaction innermost = new SpringTransaction(mark, isCurrentTransactionReadOnly());
+        // In a listener, a @Transactional method only seems to have a transaction: it joins the ended one.
+        boolean hasEnded = mark == null
+                ? TransactionMark.ended().findAny().isPresent()
+                        && innermost.onlyConnection().isEmpty()
+                : mark.hasEnded();
+        if (hasEnded) {
+            return Optional.empty();
+        }
+        return innermost.isReadOnly() ? outerWriting().or(() -> Optional.of(innermost)) : Optional.of(innermost);
+    }
+
+    private static Optional<ThreadTransaction> outerWriting() {
+        return TransactionMark.outermostWriting().map(outer -> new SpringTransaction(outer, false));
     }
 
     @Override
@@ -61,7 +72,11 @@ record SpringTransaction(@Nullable TransactionMark mark, boolean isReadOnly) imp
 
     @Override
     public void rollBack(String reason, @Nullable Throwable cause) {
-        CallerRollback.demand(reason, cause);
+        if (mark != null && !mark.isInnermost()) {
+            fail(new IllegalStateException(reason, cause));
+        } else {
+            beforeCommit(CallerRollback.demand(reason, cause)::check);
+        }
     }
 
     @Override
@@ -71,6 +86,10 @@ record SpringTransaction(@Nullable TransactionMark mark, boolean isReadOnly) imp
 
     @Override
     public void beforeCommit(Runnable check) {
+        if (mark != null) {
+            mark.addCheck(check);
+            return;
+        }
         register(new TransactionSynchronization() {
             @Override
             public void beforeCommit(boolean readOnly) {
@@ -89,19 +108,22 @@ record SpringTransaction(@Nullable TransactionMark mark, boolean isReadOnly) imp
         register(new First(action, action));
     }
 
+    /** Code in a transaction of one manager can also write in an outer transaction of another. */
     @Override
     public void atLast(Runnable release) {
-        register(new TransactionSynchronization() {
+        TransactionSynchronization last = new TransactionSynchronization() {
             @Override
             public void afterCompletion(int status) {
                 release.run();
             }
-        });
+        };
+        TransactionMark.outermostWriting().ifPresentOrElse(outer -> outer.register(last), () -> register(last));
     }
 
-    /** Only a transaction that another manager has suspended can be without synchronization. */
-    private static void register(TransactionSynchronization callback) {
-        if (isSynchronizationActive()) {
+    private void register(TransactionSynchronization callback) {
+        if (mark != null) {
+            mark.register(callback);
+        } else if (isSynchronizationActive()) { // a step without a manager has none
             registerSynchronization(callback);
         }
     }

@@ -1,5 +1,11 @@
 package io.coordkit.spring.internal.transaction;
 
+import java.util.ArrayList;
+import java.util.Collection;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
@@ -14,6 +20,16 @@ final class TransactionMark implements TransactionSynchronization {
 
     final boolean isJta;
     final boolean isReadOnly;
+    /** How many transactions with a connection this thread had when this one began. */
+    private final long depth = TransactionSynchronizationManager.getResourceMap().keySet().stream()
+            .filter(Of.class::isInstance)
+            .count();
+
+    private final List<Runnable> checks = new ArrayList<>(0);
+
+    /** Spring takes callbacks only for the innermost transaction. These wait until this one is that again. */
+    private final List<TransactionSynchronization> waiting = new ArrayList<>(0);
+
     private boolean hasEnded;
 
     /** The key under which a mark is bound, also while a transaction of another manager runs. */
@@ -52,8 +68,54 @@ final class TransactionMark implements TransactionSynchronization {
         return (TransactionMark) TransactionSynchronizationManager.getResource(new Of(holder));
     }
 
+    /**
+     * Returns the outermost writing transaction whose connection this thread can still use. A transaction of another
+     * manager does not take it away.
+     */
+    static Optional<TransactionMark> outermostWriting() {
+        return withBoundHolder()
+                .filter(mark -> !mark.hasEnded && !mark.isReadOnly)
+                .min(Comparator.comparingLong(mark -> mark.depth));
+    }
+
+    /** Returns the transactions whose listeners are running. */
+    static Stream<TransactionMark> ended() {
+        return withBoundHolder().filter(TransactionMark::hasEnded);
+    }
+
+    private static Stream<TransactionMark> withBoundHolder() {
+        Collection<Object> bound =
+                TransactionSynchronizationManager.getResourceMap().values();
+        return bound.stream()
+                .flatMap(each -> each instanceof TransactionMark mark ? Stream.of(mark) : Stream.empty())
+                .filter(mark -> mark.holder != null && bound.contains(mark.holder))
+                .distinct();
+    }
+
     boolean hasEnded() {
         return hasEnded;
+    }
+
+    boolean isInnermost() {
+        return equals(innermost());
+    }
+
+    void register(TransactionSynchronization callback) {
+        if (isInnermost()) {
+            TransactionSynchronizationManager.registerSynchronization(callback);
+        } else {
+            waiting.add(callback);
+        }
+    }
+
+    /** Spring would not call a callback that a listener registers before the commit, so {@link #check} runs these. */
+    void addCheck(Runnable check) {
+        checks.add(check);
+    }
+
+    /** Call this right before the commit. */
+    void check() {
+        checks.forEach(Runnable::run);
     }
 
     @Override
@@ -70,6 +132,8 @@ final class TransactionMark implements TransactionSynchronization {
     public void resume() {
         suspend();
         TransactionSynchronizationManager.bindResource(TransactionMark.class, this);
+        waiting.forEach(TransactionSynchronizationManager::registerSynchronization);
+        waiting.clear();
     }
 
     @Override

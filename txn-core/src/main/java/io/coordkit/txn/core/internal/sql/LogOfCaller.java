@@ -1,5 +1,6 @@
 package io.coordkit.txn.core.internal.sql;
 
+import io.coordkit.internal.framework.OwnTransaction;
 import io.coordkit.internal.framework.ThreadTransaction;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.SqlClient;
@@ -23,6 +24,15 @@ public final class LogOfCaller {
                 new CallerTransactions(log.database().runner(), log.table().dialect());
         this.table = log.table();
         this.connection = connection;
+    }
+
+    /** Returns the transaction to join. Of those of several managers, that is the one on the log's data source. */
+    public static ThreadTransaction choose(ThreadTransaction innermost, SqlLogAccess log) {
+        return innermost instanceof OwnTransaction
+                ? innermost
+                : ThreadTransaction.on(log.database().client().source())
+                        .filter(open -> !open.isReadOnly() && !(open instanceof OwnTransaction))
+                        .orElse(innermost);
     }
 
     /** Empty if the transaction is in another database. It may use another pool than the log does. */
