@@ -1,9 +1,11 @@
 package io.coordkit.sql;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.sql.CommitRisk;
 import io.coordkit.internal.sql.Statements;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -47,7 +49,8 @@ public final class CommitDurability {
      *
      * @throws ConfigurationException if H2 lacks {@code WRITE_DELAY=0} in its URL, if {@code synchronous_commit} is off
      *     on PostgreSQL, or if auto-commit is off. Without auto-commit, the connection pool would roll back
-     *     acknowledged writes
+     *     acknowledged writes. Also if {@code innodb_flush_log_at_trx_commit} is 0, unless the system property
+     *     {@code coordkit.require-durable} is {@code false}
      */
     public static void require(Connection connection) throws SQLException {
         if (!connection.getAutoCommit()) {
@@ -56,6 +59,11 @@ public final class CommitDurability {
                     + " auto-commit that does not take part in a surrounding transaction");
         }
         Statements sql = Statements.on(connection);
-        sql.dialect().requireDurable(sql, JdbcUrl.place(connection.getMetaData().getURL()), log::warn);
+        List<CommitRisk> risks = sql.dialect()
+                .checkDurability(sql, JdbcUrl.place(connection.getMetaData().getURL()));
+        if (CommitRisk.isRejectedByDefault()) {
+            CommitRisk.reject(risks, false);
+        }
+        CommitRisk.warn(risks, log::warn);
     }
 }

@@ -24,6 +24,10 @@ public final class CommonSetting {
     public static final Setting<Boolean> REQUIRE_SERVER = TABLE.flag("require-server", true)
             .help("Whether a service that calls remote participants fails at startup if it has no server for their"
                     + " [outcome queries](../guides/other-services.md#outcome-queries).");
+    public static final Setting<Boolean> REQUIRE_DURABLE = TABLE.flag("require-durable", true)
+            .help(
+                    "Whether the startup fails if a crash of a SQL server can"
+                            + " [lose commits](../production/databases.md#durable-commits). With `false`, Coordkit only warns.");
 
     static final SettingTable IDS = new SettingTable("coordkit.ids.<tag>.");
     public static final Setting<String> ID_TYPE = IDS.text("type", "name")

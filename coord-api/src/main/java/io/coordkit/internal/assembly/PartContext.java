@@ -5,6 +5,7 @@ import io.coordkit.config.internal.CommonSetting;
 import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.internal.StoreUse;
 import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.sql.CommitRisk;
 import io.coordkit.internal.sql.Statements;
 import java.sql.SQLException;
 import java.util.List;
@@ -120,6 +121,11 @@ public final class PartContext {
     /** The user's setting for pools whose size cannot be read; 0 if there is none. */
     public int poolSize() {
         return CommonSetting.POOL_SIZE.find(whole.all()).orElse(0);
+    }
+
+    /** False if the user accepts a {@link CommitRisk}. */
+    public boolean requiresDurable() {
+        return CommonSetting.REQUIRE_DURABLE.find(whole.all()).orElseGet(CommitRisk::isRejectedByDefault);
     }
 
     /**

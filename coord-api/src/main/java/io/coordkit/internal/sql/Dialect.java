@@ -13,7 +13,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -85,13 +84,12 @@ public interface Dialect {
     Optional<String> mayVanish(String jdbcUrl);
 
     /**
-     * Checks that acknowledged commits survive a crash of the server. Only warns if they may be lost with its machine.
+     * Checks that acknowledged commits are durable. Returns the risks that only the server's administrator can remove.
      *
      * @param database the name of the database in messages
-     * @param warnings gets each warning, with its remedy
-     * @throws ConfigurationException if a crash of the server can lose them
+     * @throws ConfigurationException if a setting of the URL or the account lets a crash lose commits
      */
-    void requireDurable(Statements sql, String database, Consumer<String> warnings) throws SQLException;
+    List<CommitRisk> checkDurability(Statements sql, String database) throws SQLException;
 
     /**
      * Reads how this server, with the settings of this connection, differs from an ordinary one.

@@ -19,7 +19,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
@@ -77,7 +76,7 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
-    public void requireDurable(Statements sql, String database, Consumer<String> warnings) throws SQLException {
+    public List<CommitRisk> checkDurability(Statements sql, String database) throws SQLException {
         String delay = sql.first(
                         row -> row.getString(1),
                         "SELECT SETTING_VALUE FROM INFORMATION_SCHEMA.SETTINGS WHERE SETTING_NAME = 'WRITE_DELAY'")
@@ -86,6 +85,7 @@ enum H2Dialect implements Dialect {
             throw new ConfigurationException("H2 database " + database + " would lose acknowledged commits when its"
                     + " process is killed: WRITE_DELAY is " + delay + "; add ;WRITE_DELAY=0 to the URL");
         }
+        return List.of();
     }
 
     @Override

@@ -3,6 +3,7 @@ package io.coordkit.internal.sql;
 import static io.coordkit.internal.sql.SqlSyntax.anyOf;
 import static io.coordkit.internal.sql.SqlSyntax.between;
 
+import io.coordkit.internal.sql.CommitRisk.Reach;
 import io.coordkit.internal.sql.ServerTraits.Cluster;
 import io.coordkit.sql.DatabaseKind;
 import java.sql.Connection;
@@ -21,7 +22,6 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
-import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -107,23 +107,29 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
-    public void requireDurable(Statements sql, String database, Consumer<String> warnings) throws SQLException {
+    public List<CommitRisk> checkDurability(Statements sql, String database) throws SQLException {
         Map<String, String> settings = durabilitySettings(sql);
         String remedy = durabilityRemedy(settings);
+        List<CommitRisk> risks = new ArrayList<>();
         if (!remedy.isEmpty()) {
-            warnings.accept("Database " + database + " may lose acknowledged commits when its machine fails, and with"
-                    + " them transaction decisions or ids. Its settings are " + settings + ". Run " + remedy
-                    + " and set the same in the server's configuration file");
+            boolean staysInProcess = "0".equals(settings.get(FLUSH));
+            risks.add(new CommitRisk(
+                    staysInProcess ? Reach.ALL_COMPONENTS : Reach.TWO_PHASE,
+                    "Database " + database + " may lose acknowledged commits when its "
+                            + (staysInProcess ? "server crashes" : "machine fails")
+                            + ", and with them locks, IDs or parts of transactions. Its settings are " + settings
+                            + ". Run " + remedy + " and set the same in the server's configuration file"));
         }
         if ("ON".equalsIgnoreCase(settings.get("log_bin"))) {
             MySqlReplication.ifReadable(sql)
                     .flatMap(state -> state.risk(database).or(() -> state.earlyVisibility(database)))
-                    .ifPresent(warnings);
+                    .ifPresent(message -> risks.add(new CommitRisk(Reach.NONE, message)));
         }
+        return risks;
     }
 
     /** Settings that this version of the server does not have are missing. */
-    static Map<String, String> durabilitySettings(Statements sql) throws SQLException {
+    private static Map<String, String> durabilitySettings(Statements sql) throws SQLException {
         return variables(sql, "GLOBAL", "log_bin", "sync_binlog", "binlog_storage_engine", FLUSH);
     }
 
@@ -142,7 +148,7 @@ enum MySqlDialect implements Dialect {
     }
 
     /** Returns the statements that make commits durable; empty if they are durable already. */
-    static String durabilityRemedy(Map<String, String> settings) {
+    private static String durabilityRemedy(Map<String, String> settings) {
         String flush = settings.getOrDefault(FLUSH, "1");
         if (flush.equals("3")) {
             return "";

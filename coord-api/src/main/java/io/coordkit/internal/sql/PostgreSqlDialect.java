@@ -4,6 +4,7 @@ import static io.coordkit.internal.sql.SqlSyntax.anyOf;
 import static io.coordkit.internal.sql.SqlSyntax.between;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.sql.CommitRisk.Reach;
 import io.coordkit.sql.DatabaseKind;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -11,11 +12,11 @@ import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.sql.Types;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
@@ -76,7 +77,7 @@ enum PostgreSqlDialect implements Dialect {
 
     /** Reads the settings in the session itself, because the account and the URL can override those of the server. */
     @Override
-    public void requireDurable(Statements sql, String database, Consumer<String> warnings) throws SQLException {
+    public List<CommitRisk> checkDurability(Statements sql, String database) throws SQLException {
         record Risks(boolean crash, boolean machine, boolean failover, boolean silence) {}
         Risks risks = sql.one(
                 row -> new Risks(row.getBoolean(1), row.getBoolean(2), row.getBoolean(3), row.getBoolean(4)),
@@ -91,22 +92,30 @@ enum PostgreSqlDialect implements Dialect {
                     + " when its server crashes: synchronous_commit is off. Switch it on for this account: ALTER"
                     + " ROLE ... SET synchronous_commit = on");
         }
+        List<CommitRisk> found = new ArrayList<>();
         if (risks.machine()) {
-            warnings.accept("Database " + database
-                    + " may lose acknowledged commits when its machine fails, and with them locks,"
-                    + " transaction decisions or ids. Run ALTER SYSTEM SET fsync = on; ALTER SYSTEM SET"
-                    + " full_page_writes = on; SELECT pg_reload_conf()");
+            found.add(new CommitRisk(
+                    Reach.TWO_PHASE,
+                    "Database " + database
+                            + " may lose acknowledged commits when its machine fails, and with them locks,"
+                            + " transaction decisions or ids. Run ALTER SYSTEM SET fsync = on; ALTER SYSTEM SET"
+                            + " full_page_writes = on; SELECT pg_reload_conf()"));
         }
         if (risks.failover()) {
-            warnings.accept("Database " + database
-                    + " does not wait for its standby servers. A failover may lose acknowledged commits,"
-                    + " and with them locks, transaction decisions or ids. Set synchronous_standby_names");
+            found.add(new CommitRisk(
+                    Reach.NONE,
+                    "Database " + database
+                            + " does not wait for its standby servers. A failover may lose acknowledged commits,"
+                            + " and with them locks, transaction decisions or ids. Set synchronous_standby_names"));
         }
         if (risks.silence()) {
-            warnings.accept("Database " + database
-                    + " sends no warnings, so a cancelled wait for a standby looks like a safe commit. A failover may"
-                    + " lose that commit. Set client_min_messages to warning for this account");
+            found.add(new CommitRisk(
+                    Reach.NONE,
+                    "Database " + database
+                            + " sends no warnings, so a cancelled wait for a standby looks like a safe commit. A failover may"
+                            + " lose that commit. Set client_min_messages to warning for this account"));
         }
+        return found;
     }
 
     @Override

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mysql.cj.jdbc.MysqlDataSource;
 import io.coordkit.Coordkit;
+import io.coordkit.internal.sql.CommitRisk;
 import io.coordkit.internal.sql.MySqlReplication;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.observe.CoordEvent;
@@ -136,7 +137,7 @@ abstract class FailoverCases {
         List<String> warnings = new ArrayList<>();
         try (Connection connection = DriverManager.getConnection(url)) {
             Statements sql = Statements.on(connection);
-            sql.dialect().requireDurable(sql, "shop", warnings::add);
+            CommitRisk.warn(sql.dialect().checkDurability(sql, "shop"), warnings::add);
         }
         return warnings;
     }

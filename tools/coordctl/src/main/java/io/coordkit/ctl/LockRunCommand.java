@@ -6,6 +6,8 @@ import io.coordkit.config.internal.LockSetting;
 import io.coordkit.ctl.job.LockedJob;
 import io.coordkit.ctl.job.ProgramPath;
 import io.coordkit.internal.assembly.PartContext;
+import io.coordkit.internal.assembly.PartSettings;
+import io.coordkit.internal.assembly.ServiceDescription;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.SecretMasking;
@@ -96,9 +98,11 @@ final class LockRunCommand implements Subcommand {
             return NO_SUCH_COMMAND;
         }
         Duration ttl = LockSetting.TTL.get(settings);
+        PartContext context =
+                new PartSettings(ServiceDescription.of(call.application().values(""))).context();
         StopSignal stop = call.closeLater(StopSignal.watch());
-        LockClient locks = call.closeLater(
-                LockOpener.open(uri, settings, PartContext.alone().orNamed("locks"), CoordObserver.NONE));
+        LockClient locks =
+                call.closeLater(LockOpener.open(uri, settings, context.orNamed("locks"), CoordObserver.NONE));
         Mutex mutex = atLeast.isZero()
                 ? locks.mutex(name)
                 : locks.mutex(name).withLease(atLeast, atLeast.compareTo(ttl) > 0 ? atLeast : ttl);

@@ -2,6 +2,7 @@ package io.coordkit.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.internal.sql.CommitRisk;
 import io.coordkit.testkit.server.CoordkitServers;
 import io.coordkit.testkit.server.MariaDbServer;
 import io.coordkit.testkit.server.PostgreSqlServer;
@@ -63,6 +64,7 @@ class DoctorDatabasesTest {
             DoctorRun.of(allParts(database, database.url()))
                     .exits(ExitCode.FAILED)
                     .has("warning", "durability", "\"remedy\":\"Run ALTER SYSTEM SET fsync = on")
+                    .has("problem", "durability", "two-phase.databases.orders", "fsync = on")
                     .has("warning", "idle_in_transaction_session_timeout")
                     .has("problem", "two-phase commit", "\"remedy\":\"Set max_prepared_transactions");
         }
@@ -199,13 +201,20 @@ class DoctorDatabasesTest {
         DoctorRun.of(allParts(database, database.url()))
                 .exits(ExitCode.FAILED)
                 .has("warning", "durability", "\"remedy\":\"Run SET GLOBAL innodb_flush_log_at_trx_commit = 1")
+                .has("problem", "durability", "\"two-phase\"", "two-phase.databases.orders")
                 .has("warning", "wait_timeout")
                 .has("problem", "primary")
                 .has("problem", "two-phase commit", "notes (MyISAM)");
 
         database.run(
-                "SET GLOBAL innodb_flush_log_at_trx_commit = 1, read_only = 0, wait_timeout = 300",
+                "SET GLOBAL innodb_flush_log_at_trx_commit = 0, read_only = 0, wait_timeout = 300",
                 "DROP TABLE @.notes");
+        DoctorRun.ofLocks(database.url()).exits(ExitCode.FAILED).has("problem", "durability", "server crashes");
+        Map<String, String> accepted = allParts(database, database.url());
+        accepted.put(CommitRisk.SETTING, "false");
+        DoctorRun.of(accepted).exits(ExitCode.DONE).has("warning", "durability", "server crashes");
+
+        database.run("SET GLOBAL innodb_flush_log_at_trx_commit = 1");
         DoctorRun.of(allParts(database, database.url()), "--strict")
                 .exits(ExitCode.DONE)
                 .has("ok", "max_allowed_packet");

@@ -2,6 +2,7 @@ package io.coordkit.ctl;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.internal.sql.CommitRisk;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.testkit.server.CoordkitServers;
 import io.coordkit.testkit.server.SqlEndpoint;
@@ -29,7 +30,7 @@ class DoctorReplicationTest {
             try (Connection connection = DriverManager.getConnection(url)) {
                 List<String> atStartup = new ArrayList<>();
                 Statements sql = Statements.on(connection);
-                sql.dialect().requireDurable(sql, "shop", atStartup::add);
+                CommitRisk.warn(sql.dialect().checkDurability(sql, "shop"), atStartup::add);
                 assertThat(atStartup).singleElement().asString().contains("only asynchronous replicas");
             }
         }

@@ -1,6 +1,7 @@
 package io.coordkit.txn.twophase;
 
 import io.coordkit.CoordException;
+import io.coordkit.internal.sql.CommitRisk;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.jdbc.internal.source.EmbeddedFiles;
@@ -127,7 +128,7 @@ record DetachedDatabases(List<Database> databases, String home, Optional<String>
     @Override
     public Optional<TxnStatus> preventAlone(String gid, String reason) {
         return firstCommit(true, (outcomes, session) -> {
-            session.dialect().requireDurable(session, "of two-phase commit", logger::warn);
+            CommitRisk.warn(session.dialect().checkDurability(session, "of two-phase commit"), logger::warn);
             return Optional.of(outcomes.abort(session, gid, reason));
         });
     }

@@ -287,6 +287,9 @@ public abstract class CoordinatorBuilder<B extends CoordinatorBuilder<B>> {
             throw new ConfigurationException("A coordinator needs a log: call log(...)");
         }
         TxnLog known = log;
+        if (kind().equals("two-phase") && PlainLogAccess.of(known) instanceof SqlLogAccess sql) {
+            sql.database().requireDurableForTwoPhase();
+        }
         CoordObserver ofKind = observer.forBackend(kind());
         CoordinatorThreads threads = new CoordinatorThreads(new SystemScheduler("coordkit-txn-timer"), logTimeout);
         try {

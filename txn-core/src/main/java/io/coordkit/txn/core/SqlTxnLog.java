@@ -56,7 +56,7 @@ import org.slf4j.LoggerFactory;
  * forced write.
  *
  * <p><b>Not promised:</b> the log is only as durable as its database. On MySQL and MariaDB, keep
- * {@code innodb_flush_log_at_trx_commit = 1}; other values cause a warning. PostgreSQL is rejected while
+ * {@code innodb_flush_log_at_trx_commit = 1}. The value 0 is rejected, and two-phase commit also rejects 2. PostgreSQL is rejected while
  * {@code synchronous_commit} is off. H2 is rejected unless {@code WRITE_DELAY=0} is set. H2 then survives a crash of
  * its process, but not of the machine. If an old backup is restored, decisions are lost that participants already know.
  *

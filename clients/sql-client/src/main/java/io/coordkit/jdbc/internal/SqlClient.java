@@ -6,6 +6,7 @@ import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.framework.JoiningSource;
 import io.coordkit.internal.hook.HookRunner;
+import io.coordkit.internal.sql.CommitRisk;
 import io.coordkit.internal.sql.DatabaseStartFailure;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.TableCatalog;
@@ -23,6 +24,7 @@ import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.sql.JdbcUrl;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.Executor;
@@ -51,6 +53,7 @@ public final class SqlClient {
     private final String database;
     private final SameDatabase sameDatabase;
     private final PartContext part;
+    private volatile List<CommitRisk> risks = List.of();
 
     /**
      * Does not connect yet.
@@ -120,7 +123,9 @@ public final class SqlClient {
             sameDatabase.add(url);
             String location = JdbcUrl.place(url);
             UnsupportedSetups.check(session, location);
-            session.dialect().requireDurable(session, location, this::warnOnce);
+            risks = session.dialect().checkDurability(session, location);
+            rejectRisks(false);
+            CommitRisk.warn(risks, this::warnOnce);
             Optional<String> chosen = schema.isPresent() ? schema : lostSchema(session);
             TableCatalog tables = chosen.isPresent()
                     ? TableCatalog.of(session, chosen)
@@ -129,6 +134,21 @@ public final class SqlClient {
             part.usesTables(url, tables.names());
             return result;
         });
+    }
+
+    /**
+     * Call this after {@link #start}, if the database stores the decisions of two-phase commit.
+     *
+     * @throws io.coordkit.ConfigurationException if a failure of its machine can lose them
+     */
+    public void requireDurableForTwoPhase() {
+        rejectRisks(true);
+    }
+
+    private void rejectRisks(boolean isTwoPhase) {
+        if (part.requiresDurable()) {
+            CommitRisk.reject(risks, isTwoPhase);
+        }
     }
 
     private void warnOnce(String warning) {

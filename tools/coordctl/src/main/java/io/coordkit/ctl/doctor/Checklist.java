@@ -145,6 +145,11 @@ final class Checklist {
         add(Level.WARNING, text, remedy);
     }
 
+    /** Takes a message with which the start would fail. */
+    void problem(String message) {
+        split(Level.PROBLEM, message);
+    }
+
     void problem(String text, String remedy) {
         add(Level.PROBLEM, text, remedy);
     }

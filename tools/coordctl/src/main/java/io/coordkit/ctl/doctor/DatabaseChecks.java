@@ -1,6 +1,7 @@
 package io.coordkit.ctl.doctor;
 
 import io.coordkit.ctl.doctor.ConfiguredStore.Use;
+import io.coordkit.internal.sql.CommitRisk;
 import io.coordkit.internal.sql.DatabaseStartFailure;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.MySqlReplication;
@@ -9,6 +10,7 @@ import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.WrappedUrls;
 import io.coordkit.jdbc.internal.source.DriverLogin;
 import io.coordkit.jdbc.internal.source.UrlSource;
+import io.coordkit.sql.DatabaseKind;
 import io.coordkit.sql.JdbcUrl;
 import io.coordkit.txn.twophase.internal.XaSuitability;
 import java.sql.Connection;
@@ -16,6 +18,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -31,23 +34,29 @@ final class DatabaseChecks {
     private static final int H2_IS_MISSING = 90146;
     private static final String OLD_BRANCHES = "SELECT COUNT(*) FROM pg_prepared_xacts WHERE gid LIKE '1129001552%'"
             + " AND database = current_database() AND prepared < now() - INTERVAL '5 minutes'";
+    /** MariaDB and older versions of MySQL have no such schemas, and skip this comment. */
+    private static final String OR_READ_ONLY_SCHEMA = " /*!80022 OR EXISTS (SELECT 1 FROM"
+            + " information_schema.schemata_extensions WHERE schema_name = SCHEMA() AND options LIKE '%READ ONLY=1%') */";
+
     private static final Pattern FAILOVER =
             Pattern.compile("(?is).*autoReconnect=(true|yes).*|jdbc:\\w+:(\\w+://|//[^/?]*,).*");
 
     private final ConfiguredStore store;
     private final Checklist list;
     private final Statements sql;
+    private final boolean requiresDurable;
 
-    private DatabaseChecks(ConfiguredStore store, Checklist list, Statements sql) {
+    private DatabaseChecks(ConfiguredStore store, Checklist list, Statements sql, boolean requiresDurable) {
+        this.requiresDurable = requiresDurable;
         this.store = store;
         this.list = list;
         this.sql = sql;
     }
 
-    static void run(ConfiguredStore store, Checklist list) {
+    static void run(ConfiguredStore store, Checklist list, boolean requiresDurable) {
         try (Connection connection = connect(store, list.timeout())) {
             list.ok("The database accepts the account");
-            new DatabaseChecks(store, list, limited(connection, list.timeout())).all();
+            new DatabaseChecks(store, list, limited(connection, list.timeout()), requiresDurable).all();
         } catch (SQLException e) {
             if (e.getErrorCode() != H2_IS_OPEN && e.getErrorCode() != H2_IS_MISSING) {
                 throw DatabaseStartFailure.of("The database", e);
@@ -91,14 +100,7 @@ final class DatabaseChecks {
     }
 
     private void all() {
-        list.check(
-                "durability",
-                "Acknowledged commits survive a crash",
-                () -> sql.dialect().requireDurable(sql, location(), warning -> {
-                    if (!warning.contains(MySqlReplication.RECIPE)) { // has a check of its own
-                        list.warn(warning);
-                    }
-                }));
+        list.check("durability", "Acknowledged commits survive a crash", this::durability);
         switch (sql.dialect().kind()) {
             case POSTGRESQL -> postgreSql();
             case MYSQL -> mySql();
@@ -117,6 +119,19 @@ final class DatabaseChecks {
                     "two-phase commit", "The database and the account can prepare and recover transactions", this::xa);
         }
         new TableChecks(store, list, sql).all();
+    }
+
+    private void durability() throws SQLException {
+        List<CommitRisk> risks = store.use() == Use.XA && sql.dialect().kind() == DatabaseKind.MYSQL
+                ? XaSuitability.checkDurabilityOfMySql(sql, location())
+                : sql.dialect().checkDurability(sql, location());
+        for (CommitRisk risk : risks) {
+            if (requiresDurable && risk.stops(store.part().startsWith("two-phase"))) {
+                list.problem(risk.message());
+            } else if (!risk.message().contains(MySqlReplication.RECIPE)) { // has a check of its own
+                list.warn(risk.message());
+            }
+        }
     }
 
     private String location() throws SQLException {
@@ -144,7 +159,7 @@ final class DatabaseChecks {
 
     private void mySql() {
         version("(5\\.|10\\.[0-5]\\.).*");
-        primary("SELECT @@read_only");
+        primary("SELECT @@read_only" + (store.use() == Use.XA ? "" : OR_READ_ONLY_SCHEMA));
         list.check("replication", "Commits wait for a replica", () -> new ReplicationChecks(list, sql).run(location()));
         idle(
                 "wait_timeout",
@@ -186,7 +201,7 @@ final class DatabaseChecks {
         list.check("primary", "The server accepts writes", () -> {
             if (sql.one(row -> row.getBoolean(1), isReadOnly)) {
                 list.problem(
-                        "The server or the account is read-only",
+                        "The server, the schema or the account is read-only",
                         SqlFailureKind.READ_ONLY.remedy().orElseThrow());
             }
         });
@@ -222,7 +237,6 @@ final class DatabaseChecks {
             }
             case MYSQL -> {
                 XaSuitability.requireOfMySql(sql, name);
-                XaSuitability.risksOfMySql(sql).forEach(risk -> list.warn(risk.problem(), risk.remedy()));
                 recovery();
             }
             case H2 -> XaSuitability.requireOfH2(sql, name);

@@ -3,6 +3,8 @@ package io.coordkit.ctl.doctor;
 import io.coordkit.ConfigurationException;
 import io.coordkit.ctl.settings.ApplicationSettings;
 import io.coordkit.internal.StoreUse;
+import io.coordkit.internal.assembly.PartSettings;
+import io.coordkit.internal.assembly.ServiceDescription;
 import io.coordkit.internal.concurrent.Threads;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,7 +55,7 @@ public final class Doctor {
             Checklist list = doctor.list(part, SETTINGS);
             list.read(() -> {
                 List<ConfiguredStore> found = stores.of(part);
-                found.forEach(store -> doctor.start(store, list));
+                found.forEach(store -> doctor.start(store, list, application));
                 new SettingsChecks(application, list).all(part, found);
                 if (!part.matches("participants|two-phase\\.databases\\..*")) {
                     starts.put(part, StartChecks.of(application, part));
@@ -81,9 +83,14 @@ public final class Doctor {
         return list;
     }
 
-    private void start(ConfiguredStore store, Checklist ofSettings) {
+    private void start(ConfiguredStore store, Checklist ofSettings, ApplicationSettings application) {
         switch (store.uri().split("[:+]", 2)[0].toLowerCase(Locale.ROOT)) {
-            case "jdbc" -> start(store, store.uri(), list -> () -> DatabaseChecks.run(store, list));
+            case "jdbc" -> {
+                boolean requiresDurable = new PartSettings(ServiceDescription.of(application.values("")))
+                        .context()
+                        .requiresDurable();
+                start(store, store.uri(), list -> () -> DatabaseChecks.run(store, list, requiresDurable));
+            }
             case "redis", "rediss" -> start(store, store.uri(), list -> () -> RedisChecks.run(store, list));
             case "etcd", "etcds" -> start(store, store.uri(), list -> () -> EtcdChecks.run(store, list));
             case "zk", "zks", "zookeeper" ->

@@ -1,6 +1,9 @@
 package io.coordkit.txn.twophase.internal;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.sql.CommitRisk;
+import io.coordkit.internal.sql.CommitRisk.Reach;
+import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.DriverSessionCheck;
 import io.coordkit.internal.sql.ServerTraits.Cluster;
 import io.coordkit.internal.sql.Statements;
@@ -81,14 +84,13 @@ public final class XaSuitability {
         }
     }
 
-    /** A setting or version with which two-phase commit works, but can lose or mix up writes. Without full stops. */
-    public record Risk(String problem, String remedy) {}
-
-    /** Returns the risks that a binary log brings. */
-    public static List<Risk> risksOfMySql(Statements sql) throws SQLException {
-        return sql.one(
-                row -> row.getBoolean(1) ? risksOfBinaryLog(row.getString(2), row.getString(3)) : List.of(),
-                "SELECT @@log_bin, VERSION(), @@binlog_format");
+    /** As {@link Dialect#checkDurability}, with the risks that a binary log brings for prepared branches. */
+    public static List<CommitRisk> checkDurabilityOfMySql(Statements sql, String database) throws SQLException {
+        List<CommitRisk> risks = new ArrayList<>(sql.dialect().checkDurability(sql, database));
+        risks.addAll(sql.one(
+                row -> row.getBoolean(1) ? risksOfBinaryLog(database, row.getString(2), row.getString(3)) : List.of(),
+                "SELECT @@log_bin, VERSION(), @@binlog_format"));
+        return risks;
     }
 
     /** Whether this is MySQL 8.0.30 or later, where XA and the binary log agree after a crash. */
@@ -98,20 +100,19 @@ public final class XaSuitability {
                 && !version.matches(MYSQL_8_BEFORE_CRASH_SAFE_XA);
     }
 
-    static List<Risk> risksOfBinaryLog(String version, String format) {
-        List<Risk> risks = new ArrayList<>();
+    static List<CommitRisk> risksOfBinaryLog(String database, String version, String format) {
+        List<CommitRisk> risks = new ArrayList<>();
         if (version.matches(MYSQL_8_BEFORE_CRASH_SAFE_XA)) {
-            risks.add(new Risk(
-                    "MySQL " + version
-                            + " with a binary log can lose a prepared branch in a crash, or disagree with its"
-                            + " replicas about it",
-                    "Upgrade to 8.0.30 or later"));
+            risks.add(new CommitRisk(
+                    Reach.TWO_PHASE,
+                    "Database " + database + " runs MySQL " + version + " with a binary log. It can lose a prepared"
+                            + " branch in a crash, or disagree with its replicas about it. Use MySQL 8.0.30 or later"));
         }
         if ("STATEMENT".equalsIgnoreCase(format)) {
-            risks.add(new Risk(
-                    "With binlog_format=STATEMENT, replicas can deadlock on prepared branches, or apply them in another"
-                            + " order",
-                    "Set binlog_format=ROW"));
+            risks.add(new CommitRisk(
+                    Reach.TWO_PHASE,
+                    "Database " + database + " has binlog_format=STATEMENT, so its replicas can deadlock on prepared"
+                            + " branches, or apply them in another order. Set binlog_format=ROW"));
         }
         return risks;
     }

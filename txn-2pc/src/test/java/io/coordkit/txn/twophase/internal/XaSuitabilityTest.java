@@ -16,13 +16,13 @@ class XaSuitabilityTest {
     @ParameterizedTest
     @CsvSource({"8.0.9, 1", "8.0.29, 1", "8.0.28-log, 1", "8.0.30, 0", "8.0.100, 0", "8.4.0, 0", "10.11.8-MariaDB, 0"})
     void binaryLogBeforeMySql8030_isARisk(String version, int risks) {
-        assertThat(XaSuitability.risksOfBinaryLog(version, "ROW")).hasSize(risks);
+        assertThat(XaSuitability.risksOfBinaryLog("shop", version, "ROW")).hasSize(risks);
     }
 
     @Test
     void readOnlyEngine_acceptsNoWrites_andStatementBasedReplicationIsARisk() throws SQLException {
-        try (MariaDbServer server =
-                        MariaDbServer.start("--innodb-read-only", "--log-bin", "--binlog-format=STATEMENT");
+        try (MariaDbServer server = MariaDbServer.start(
+                        "--innodb-read-only", "--log-bin", "--sync-binlog=1", "--binlog-format=STATEMENT");
                 Connection connection = DriverManager.getConnection(server.jdbcUrl("mysql"))) {
             Statements sql = Statements.on(connection);
             String table = "innodb_table_stats";
@@ -30,9 +30,9 @@ class XaSuitabilityTest {
             assertThat(sql.dialect().isReadOnly(sql)).isTrue();
             assertThat(sql.dialect().acceptsWrites(sql, new QualifiedTable("mysql", table, table, table)))
                     .isFalse();
-            assertThat(XaSuitability.risksOfMySql(sql))
-                    .extracting(XaSuitability.Risk::remedy)
-                    .containsExactly("Set binlog_format=ROW");
+            assertThat(XaSuitability.checkDurabilityOfMySql(sql, "shop"))
+                    .singleElement()
+                    .matches(risk -> risk.stops(true) && risk.message().endsWith("Set binlog_format=ROW"));
         }
     }
 }

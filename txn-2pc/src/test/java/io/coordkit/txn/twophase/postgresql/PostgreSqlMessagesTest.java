@@ -2,6 +2,7 @@ package io.coordkit.txn.twophase.postgresql;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.internal.sql.CommitRisk;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
@@ -54,11 +55,11 @@ class PostgreSqlMessagesTest {
                 Connection connection = DriverManager.getConnection(server.jdbcUrl(""))) {
             Statements sql = Statements.on(connection);
             List<String> warnings = new ArrayList<>();
-            DIALECT.requireDurable(sql, "shop", warnings::add);
+            CommitRisk.warn(DIALECT.checkDurability(sql, "shop"), warnings::add);
             assertThat(warnings).isEmpty();
 
             sql.execute("SET client_min_messages = error");
-            DIALECT.requireDurable(sql, "shop", warnings::add);
+            CommitRisk.warn(DIALECT.checkDurability(sql, "shop"), warnings::add);
             assertThat(warnings).singleElement().asString().contains("client_min_messages");
         }
     }

@@ -50,7 +50,7 @@ public final class XaConnector {
     }
 
     /**
-     * Checks that the database keeps its commits, and runs the work of the start on a connection of its own.
+     * Checks the data source and the driver, and runs the work of the start on a connection of its own.
      *
      * @throws SQLException also if all this takes longer than the limit for one answer
      * @throws io.coordkit.ConfigurationException if the database is unsuitable
@@ -78,7 +78,6 @@ public final class XaConnector {
         }
         requireNoRowLimit(session);
         UnsupportedSetups.check(session, JdbcUrl.place(url));
-        session.dialect().requireDurable(session, JdbcUrl.place(url), log::warn);
         ownWrites = session.dialect().traits(session).ownWrites();
     }
 

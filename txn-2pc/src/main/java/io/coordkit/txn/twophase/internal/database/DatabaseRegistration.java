@@ -3,6 +3,7 @@ package io.coordkit.txn.twophase.internal.database;
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.assembly.PartContext;
+import io.coordkit.internal.sql.CommitRisk;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
@@ -10,11 +11,13 @@ import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.xa.ControlConnections;
 import io.coordkit.jdbc.internal.xa.XaConnector;
 import io.coordkit.jdbc.internal.xa.XaSession;
+import io.coordkit.sql.JdbcUrl;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.twophase.XaDatabase;
 import io.coordkit.txn.twophase.internal.XaSuitability;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.Optional;
 import javax.transaction.xa.XAException;
 import org.jspecify.annotations.Nullable;
@@ -198,6 +201,7 @@ final class DatabaseRegistration {
         XaSuitability.requireIsolation(isolation, database.name());
         XaDialect server = XaDialect.of(session, database);
         server.check(session, database.name());
+        requireDurable(server, session);
         TableCatalog tables = TableCatalog.of(session, schema);
         QualifiedTable names = table(tables, session, ResourceName.TABLE).table();
         ResourceName name = ResourceName.in(session, server, names, user);
@@ -215,6 +219,15 @@ final class DatabaseRegistration {
                 owner,
                 isNew,
                 isolation == Connection.TRANSACTION_SERIALIZABLE);
+    }
+
+    private void requireDurable(XaDialect server, XaSession session) throws SQLException {
+        String url = String.valueOf(session.connection().getMetaData().getURL());
+        List<CommitRisk> risks = server.checkDurability(session, JdbcUrl.place(url));
+        if (part.requiresDurable()) {
+            CommitRisk.reject(risks, true);
+        }
+        risks.stream().map(CommitRisk::message).filter(part::isFirstToReport).forEach(log::warn);
     }
 
     /** The size of the pooler's pool is known only to its administrators, so it cannot be checked here. */

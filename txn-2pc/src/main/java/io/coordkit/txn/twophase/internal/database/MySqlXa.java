@@ -2,6 +2,7 @@ package io.coordkit.txn.twophase.internal.database;
 
 import static java.util.Objects.requireNonNull;
 
+import io.coordkit.internal.sql.CommitRisk;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.xa.XaSession;
@@ -66,8 +67,11 @@ final class MySqlXa implements XaDialect {
     @Override
     public void check(Statements sql, String resource) throws SQLException {
         XaSuitability.requireOfMySql(sql, resource);
-        XaSuitability.risksOfMySql(sql)
-                .forEach(risk -> log.warn("Database '{}': {}. {}", resource, risk.problem(), risk.remedy()));
+    }
+
+    @Override
+    public List<CommitRisk> checkDurability(Statements sql, String location) throws SQLException {
+        return XaSuitability.checkDurabilityOfMySql(sql, location);
     }
 
     /** The URL may spell the name with other upper-case and lower-case letters, or have none. */

@@ -1,5 +1,6 @@
 package io.coordkit.txn.twophase.internal.database;
 
+import io.coordkit.internal.sql.CommitRisk;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.xa.XaSession;
@@ -28,6 +29,11 @@ public interface XaDialect {
      * @throws io.coordkit.ConfigurationException if the server cannot; the message says what to change
      */
     void check(Statements sql, String resource) throws SQLException;
+
+    /** Returns the settings with which this server can lose commits or prepared branches. */
+    default List<CommitRisk> checkDurability(Statements sql, String location) throws SQLException {
+        return sql.dialect().checkDurability(sql, location);
+    }
 
     /**
      * The name of the connection's own schema, as the server spells it. It tells the databases of one server apart.

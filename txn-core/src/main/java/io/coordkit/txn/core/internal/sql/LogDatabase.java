@@ -66,6 +66,11 @@ public final class LogDatabase {
         return client;
     }
 
+    /** See {@link SqlClient#requireDurableForTwoPhase}. */
+    public void requireDurableForTwoPhase() {
+        client.requireDurableForTwoPhase();
+    }
+
     UserCodeRunner runner() {
         return work;
     }

@@ -1,6 +1,7 @@
 package io.coordkit.txn.core.internal.sql;
 
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.sql.CommitRisk;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.StatementSetting;
@@ -214,7 +215,7 @@ public record SqlLogAccess(
     @Override
     public TxnStatus abort(String gid, String reason) {
         return database.ask("abort of '" + gid + "'", session -> {
-            session.dialect().requireDurable(session, "of the transaction log", logger::warn);
+            CommitRisk.warn(session.dialect().checkDurability(session, "of the transaction log"), logger::warn);
             table.decide(session, LogAccess.aborting(gid, reason, leases.now(session)), FORCED);
             return table.status(session, gid).orElseThrow();
         });
