@@ -14,6 +14,7 @@ final class MySqlErrors {
     private static final int DEADLOCK = 1213;
     private static final int RECORD_CHANGED = 1020;
     private static final int ROLLED_BACK_BY_GROUP = 3101;
+    private static final int READ_ONLY_SCHEMA = 3989;
     private static final int ERROR_DURING_COMMIT = 1180;
     /** The storage engine's own code for a deadlock, which the server passes on only in the message. */
     private static final Pattern DEADLOCK_OF_ENGINE = Pattern.compile("\\b149 - ");
@@ -27,7 +28,7 @@ final class MySqlErrors {
             case DEADLOCK, RECORD_CHANGED -> Optional.of(SqlFailureKind.CONFLICT);
             case LOCK_WAIT_TIMEOUT, LOCK_NOWAIT -> Optional.of(SqlFailureKind.LOCK_TIMEOUT);
             case 1062 -> Optional.of(SqlFailureKind.DUPLICATE_KEY);
-            case 1290, 1792, 1836 -> Optional.of(SqlFailureKind.READ_ONLY);
+            case 1290, 1792, 1836, READ_ONLY_SCHEMA -> Optional.of(SqlFailureKind.READ_ONLY);
             case CANNOT_LOCK_FILE -> // 165 is the engine's code for innodb_read_only
                 Optional.of(SqlFailureKind.READ_ONLY)
                         .filter(kind -> String.valueOf(failure.getMessage()).contains(" 165 - "));
@@ -99,6 +100,10 @@ final class MySqlErrors {
         } catch (SQLException e) {
             return true; // the connection is broken
         }
+    }
+
+    static boolean isOfReadOnlySchema(SQLException failure) {
+        return failure.getErrorCode() == READ_ONLY_SCHEMA;
     }
 
     static boolean isDeadlock(SQLException failure) {

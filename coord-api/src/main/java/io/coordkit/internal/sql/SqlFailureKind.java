@@ -15,7 +15,7 @@ public enum SqlFailureKind {
     DUPLICATE_KEY,
     /** The result is unknown. */
     LOST_CONNECTION,
-    /** The server or the connection accepts no writes. */
+    /** The server, the schema or the connection accepts no writes. */
     READ_ONLY,
     /** The statement is too large, and has changed nothing. */
     TOO_LARGE,

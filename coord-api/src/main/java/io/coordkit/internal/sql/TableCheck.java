@@ -105,7 +105,10 @@ final class TableCheck {
             sql.execute(statement + " WHERE 1 = 0");
         } catch (SQLException e) {
             SqlFailureKind failure = SqlFailureKind.of(e);
-            if (failure.isForbidden()) {
+            // Two-phase commit may only read a database. Unlike a read-only server, such a schema is no old primary.
+            boolean isArchive =
+                    MySqlErrors.isOfReadOnlySchema(e) && table.name().startsWith("coordkit_xa_");
+            if (failure.isForbidden() && !isArchive) {
                 throw new ConfigurationException(
                         "Table " + table.shown() + " cannot be written to: " + e.getMessage() + ". "
                                 + failure.remedy().orElseThrow(),

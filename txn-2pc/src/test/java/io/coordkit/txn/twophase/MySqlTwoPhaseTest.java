@@ -8,7 +8,10 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.testkit.server.MySqlServer;
 import io.coordkit.testkit.server.Servers;
+import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TwoPhase;
+import io.coordkit.txn.TwoPhase.TwoPhaseBody;
+import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.twophase.internal.database.BranchXid;
 import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import java.sql.Connection;
@@ -25,6 +28,8 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** On two MySQL 9 servers, each test with databases of its own. */
 @Tag("conformance")
@@ -103,26 +108,61 @@ class MySqlTwoPhaseTest extends TwoPhaseContract {
         }
     }
 
-    @Test
-    void anAccountThatMayNotDeleteTheMarkerRow_commits_andLeavesNoRow() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"INSERT", "DELETE"})
+    void withoutAPrivilegeForTheMarkerRow_onlyTransactionsThatNeedItAbort(String privilege) throws Exception {
         String url = servers.get(0).createDatabase("marker" + databases);
         try (Connection root = DriverManager.getConnection(url)) {
+            String onSchema = " ON " + root.getCatalog() + ".* ";
             execute(root, "CREATE USER IF NOT EXISTS clerk IDENTIFIED BY 'clerk'");
-            execute(root, "GRANT ALL ON marker" + databases + ".* TO clerk");
+            execute(root, "GRANT ALL" + onSchema + "TO clerk");
             execute(root, "GRANT XA_RECOVER_ADMIN ON *.* TO clerk");
             XADataSource source =
                     XaSources.of(url.replaceFirst("user=root&password=[^&]*", "user=clerk&password=clerk"));
             TwoPhase coordinator = open(builder("first").database(XaDatabase.of("marker", source)));
-            execute(root, "REVOKE DELETE ON marker" + databases + ".* FROM clerk");
+            execute(root, "REVOKE " + privilege + onSchema + "FROM clerk");
+            TwoPhaseBody<Boolean> read = tx -> tx.connection("marker").isValid(0);
 
+            assertThat(coordinator.begin(gid).timeout(MAX_WAIT).run(read, (connection, value) -> {}))
+                    .isInstanceOf(Outcome.Aborted.class)
+                    .asString()
+                    .contains("Grant SELECT, INSERT and DELETE on coordkit_xa_resource", "readOnly(...)");
+            coordinator.begin(gid + "-alone").timeout(MAX_WAIT).run(read).orElseThrow();
             coordinator
-                    .begin(gid)
+                    .begin(gid + "-declared")
                     .timeout(MAX_WAIT)
-                    .run(tx -> tx.connection("marker").isValid(0), (connection, value) -> {})
+                    .run(
+                            tx -> {
+                                tx.readOnly("marker");
+                                return tx.connection("marker").isValid(0);
+                            },
+                            (connection, value) -> {})
                     .orElseThrow();
 
             assertThat(Statements.on(root).list(row -> row.getString(1), "SELECT home FROM coordkit_xa_resource"))
                     .noneMatch(home -> home.startsWith("lock "));
+        }
+    }
+
+    @Test
+    void aReaderOfAReadOnlySchema_commitsWithLocalWork() throws Exception {
+        String url = servers.get(0).createDatabase("frozen" + databases);
+        XaDatabase frozen = XaDatabase.of("frozen", XaSources.of(url));
+        builder("first").database(frozen).open().close();
+        try (Connection root = DriverManager.getConnection(url)) {
+            execute(root, "ALTER DATABASE READ ONLY = 1");
+            try {
+                assertThatThrownBy(() -> SqlTxnLog.using((MysqlXADataSource) frozen.source()))
+                        .isInstanceOf(ConfigurationException.class)
+                        .hasMessageContaining("a database that accepts writes");
+                open(builder("first").database(frozen))
+                        .begin(gid)
+                        .timeout(MAX_WAIT)
+                        .run(tx -> tx.connection("frozen").isValid(0), (connection, value) -> {})
+                        .orElseThrow();
+            } finally {
+                execute(root, "ALTER DATABASE READ ONLY = 0");
+            }
         }
     }
 

@@ -202,7 +202,15 @@ final class TableChecks {
                         .isPresent()) {
             list.warn(alert.text(), alert.remedy() + ". " + alert.entry().see());
         }
-        if (!KEPT.contains(name)) {
+        if (name.equals("coordkit_xa_resource") && dialect.kind() == DatabaseKind.MYSQL) {
+            for (String write : List.of("INSERT INTO " + table + " SELECT * FROM ", "DELETE FROM ")) {
+                right(write + table, table)
+                        .ifPresent(remedy -> list.warn(
+                                "Transactions with local work or a participant abort, because the account may not"
+                                        + " write their marker row",
+                                remedy));
+            }
+        } else if (!KEPT.contains(name)) {
             right("DELETE FROM " + table, table).ifPresent(remedy -> list.warn("Old rows cannot be deleted", remedy));
         }
     }
@@ -236,8 +244,8 @@ final class TableChecks {
             sql.execute(statement);
             return true;
         } catch (SQLException e) {
-            if (SqlFailureKind.of(e) == SqlFailureKind.NO_RIGHT) {
-                return false;
+            if (SqlFailureKind.of(e).isForbidden()) {
+                return SqlFailureKind.of(e) == SqlFailureKind.READ_ONLY; // has a check of its own
             }
             throw e;
         }

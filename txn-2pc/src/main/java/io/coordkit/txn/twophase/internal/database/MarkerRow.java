@@ -7,6 +7,7 @@ import io.coordkit.internal.sql.Statements;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.UUID;
+import javax.transaction.xa.XAException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -30,8 +31,23 @@ final class MarkerRow {
         this.table = table;
     }
 
-    /** @throws SQLException if the branch must not commit */
-    void write(Statements branch) throws SQLException {
+    /** The message quotes nothing from the database, so it may be sent to callers. */
+    static final class DeniedException extends XAException {
+        private static final long serialVersionUID = 1L;
+
+        private DeniedException(SQLException cause) {
+            super("its account may not write the marker row that keeps its locks. Grant SELECT, INSERT and DELETE on "
+                    + ResourceName.TABLE + ". If the branch needs no locks, call readOnly(...) on the transaction");
+            errorCode = XA_RBROLLBACK;
+            initCause(cause);
+        }
+    }
+
+    /**
+     * Writes nothing in a read-only server or schema, where the application cannot change the locked rows either. After
+     * an exception, the branch must not commit.
+     */
+    void write(Statements branch) throws SQLException, DeniedException {
         String key = "lock " + UUID.randomUUID();
         try {
             if (!mayDelete) {
@@ -40,10 +56,11 @@ final class MarkerRow {
             }
             branch.update("INSERT INTO " + table + " (home, name) VALUES (?, '')", key);
         } catch (SQLException e) {
-            if (!SqlFailureKind.of(e).isForbidden()) {
-                throw e;
+            switch (SqlFailureKind.of(e)) {
+                case READ_ONLY -> warn(e);
+                case NO_RIGHT -> throw new DeniedException(e);
+                default -> throw e;
             }
-            warn(e);
             return;
         }
         boolean isDeleted = false;
@@ -58,9 +75,9 @@ final class MarkerRow {
         if (warnings.tryPass()) {
             log.warn(
                     "Database '{}': if a branch only locks rows, MySQL frees them before the local work and the"
-                            + " participants have run. Coordkit cannot prevent that, because it may not write to table"
-                            + " {}: {}. Use the primary, and grant INSERT and DELETE on that table. If the branch needs"
-                            + " no locks, call readOnly(...) on the transaction",
+                            + " participants have run. Coordkit cannot prevent that, because table {} is read-only: {}."
+                            + " Use a database that accepts writes. If the branch needs no locks, call readOnly(...) on"
+                            + " the transaction",
                     database,
                     table.shown(),
                     SqlFailureKind.reason(refusal));

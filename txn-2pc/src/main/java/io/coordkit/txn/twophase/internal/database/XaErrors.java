@@ -46,6 +46,9 @@ public final class XaErrors {
      * there is one.
      */
     public static String because(Throwable failure) {
+        if (failure instanceof MarkerRow.DeniedException) {
+            return ", because " + failure.getMessage();
+        }
         Optional<String> limit = SqlFailureKind.exceededLimit(failure);
         if (limit.isPresent()) {
             return ", because its " + limit.get() + " had passed";
