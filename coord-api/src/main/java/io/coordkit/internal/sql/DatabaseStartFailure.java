@@ -5,6 +5,7 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.CoordException;
 import io.coordkit.internal.logging.Causes;
 import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
 import java.util.Optional;
 import java.util.stream.Stream;
 
@@ -14,6 +15,8 @@ import java.util.stream.Stream;
  * is a {@link BackendUnreachableException}. Messages and causes contain no secrets.
  */
 public final class DatabaseStartFailure {
+    private static final String MISMATCH = "Use a data source and a JDBC driver whose versions fit each other";
+
     private DatabaseStartFailure() {}
 
     /**
@@ -31,11 +34,15 @@ public final class DatabaseStartFailure {
         if (isFromShardingSphere(failure)) { // the usual remedy would blame the tables
             return unparsed(database, reason, failure);
         }
+        String silence = Causes.first(FullPoolException.class, failure).isPresent()
+                ? " has no free connection: "
+                : " did not answer: ";
         return SqlFailureKind.of(failure)
                 .remedy()
+                .or(() -> isUnsupported(failure) ? Optional.of(MISMATCH) : Optional.empty())
                 .<CoordException>map(remedy ->
                         new ConfigurationException(database + " cannot be used: " + reason + ". " + remedy, failure))
-                .orElseGet(() -> new BackendUnreachableException(database + " did not answer: " + reason, failure));
+                .orElseGet(() -> new BackendUnreachableException(database + silence + reason, failure));
     }
 
     /**
@@ -55,6 +62,17 @@ public final class DatabaseStartFailure {
                 .<RuntimeException>map(thrower -> unparsed(
                         database, thrower + " has thrown " + failure.getClass().getSimpleName(), failure))
                 .orElse(failure);
+    }
+
+    /** Whether a driver or a pool lacks a feature, a class or a method. No retry changes that. */
+    public static boolean isUnsupported(Throwable failure) {
+        return Causes.chain(failure)
+                .anyMatch(cause -> cause instanceof SQLFeatureNotSupportedException
+                        || cause instanceof UnsupportedOperationException
+                        || cause instanceof LinkageError
+                        || cause instanceof ClassCastException
+                        || cause instanceof ClassNotFoundException
+                        || cause instanceof NoSuchMethodException);
     }
 
     private static boolean isFromShardingSphere(Throwable failure) {

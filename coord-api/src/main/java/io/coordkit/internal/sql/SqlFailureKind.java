@@ -84,10 +84,13 @@ public enum SqlFailureKind {
                 .findFirst();
     }
 
-    /** Returns the database's own message, without passwords and without the text that libraries add. */
+    /** Returns the database's own message, without passwords and without the text that libraries add. An exception without a message is named by its class. */
     public static String reason(Throwable failure) {
-        String message = cause(failure).map(Throwable::getMessage).orElse(failure.getMessage());
-        String reason = SecretMasking.hide(String.valueOf(message)).strip();
+        String message = cause(failure)
+                .map(Throwable::getMessage)
+                .or(() -> Optional.ofNullable(failure.getMessage()))
+                .orElseGet(() -> Causes.root(failure).toString());
+        String reason = SecretMasking.hide(message).strip();
         // The filter quotes the whole statement, which may be the script of a table.
         return of(failure) == FILTERED
                 ? "the filter 'wall' of the Druid pool has refused a statement: " + reason.replaceFirst("(?s)\\R.*", "")

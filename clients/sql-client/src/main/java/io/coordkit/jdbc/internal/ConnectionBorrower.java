@@ -296,7 +296,7 @@ public final class ConnectionBorrower {
         try {
             borrowed = RawConnection.from(source);
         } catch (SQLException | RuntimeException e) { // pools throw both
-            throw new NoConnectionException(e);
+            throw NoConnectionException.of(source, e);
         }
         if (dialect == null && !(source instanceof OwnSource)) {
             // On this thread, because a router unwraps to the pool of the thread's tenant.

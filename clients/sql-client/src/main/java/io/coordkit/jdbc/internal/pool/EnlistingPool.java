@@ -44,7 +44,7 @@ public final class EnlistingPool {
         try {
             return pool.getConnection();
         } catch (SQLException | RuntimeException e) { // pools throw both
-            throw new NoConnectionException(e);
+            throw NoConnectionException.of(pool, e);
         }
     }
 

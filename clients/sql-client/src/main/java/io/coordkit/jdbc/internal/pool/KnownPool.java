@@ -1,6 +1,7 @@
 package io.coordkit.jdbc.internal.pool;
 
 import io.coordkit.internal.sql.DriverTypes;
+import io.coordkit.internal.sql.FullPoolException;
 import io.coordkit.internal.sql.SqlFailureKind;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
@@ -10,6 +11,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.IntSupplier;
+import javax.sql.CommonDataSource;
 import javax.sql.DataSource;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -167,6 +169,14 @@ public final class KnownPool {
             log.debug("The size of the pool behind {} cannot be read", source.getClass(), e);
         }
         return Optional.empty();
+    }
+
+    /** Explains why a data source has given no connection. Empty unless it is a known pool that has lent all it has. */
+    public static Optional<SQLException> ifFull(CommonDataSource source, Exception failure) {
+        return Optional.of(source)
+                .flatMap(any -> any instanceof DataSource plain ? of(plain) : Optional.empty())
+                .filter(KnownPool::isExhausted)
+                .map(pool -> new FullPoolException(pool.size(), failure));
     }
 
     /** The pool's own object, which is the same for all its wrappers. */

@@ -2,8 +2,11 @@ package io.coordkit.jdbc.internal.xa;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.concurrent.Threads;
+import io.coordkit.internal.sql.DatabaseStartFailure;
+import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.StatementSetting;
 import io.coordkit.internal.sql.Statements.Call;
+import io.coordkit.jdbc.internal.pool.KnownPool;
 import io.coordkit.jdbc.internal.source.UnsupportedSetups;
 import io.coordkit.jdbc.internal.timeout.StatementWatchdog;
 import io.coordkit.sql.JdbcUrl;
@@ -59,12 +62,28 @@ public final class XaConnector {
         return bounded(
                 answerLimit,
                 () -> {
-                    try (XaSession session = XaSession.open(source, answerLimit, watchdog)) {
+                    try (XaSession session = openFirst()) {
                         check(session);
                         return work.run(forOwnStatements(session));
                     }
                 },
                 late -> {});
+    }
+
+    private XaSession openFirst() throws SQLException {
+        try {
+            return XaSession.open(source, answerLimit, watchdog);
+        } catch (SQLException | RuntimeException | LinkageError e) {
+            if (!DatabaseStartFailure.isUnsupported(e)) {
+                throw e;
+            }
+            throw new ConfigurationException(
+                    "Database '" + database + "' cannot be used: its data source "
+                            + source.getClass().getName()
+                            + " gives no XA connections: " + SqlFailureKind.reason(e) + ". Use the driver's own"
+                            + " XADataSource, such as MysqlXADataSource. Coordkit pools its connections",
+                    e);
+        }
     }
 
     private void check(XaSession session) throws SQLException {
@@ -128,7 +147,11 @@ public final class XaConnector {
     }
 
     private <T> T bounded(Duration limit, Call<T> call, Consumer<T> late) throws SQLException {
-        return BoundedCall.ask(task -> threads.start("coordkit-xa-connect-" + database, task), limit, call, late);
+        try {
+            return BoundedCall.ask(task -> threads.start("coordkit-xa-connect-" + database, task), limit, call, late);
+        } catch (SQLException e) {
+            throw KnownPool.ifFull(source, e).orElse(e);
+        }
     }
 
     SwitchoverWatch switchover() {
