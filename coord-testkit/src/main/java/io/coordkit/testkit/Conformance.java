@@ -42,6 +42,7 @@ public final class Conformance implements BeforeAllCallback, AfterAllCallback, T
     static final String LATE = "late";
 
     static final String NOT_PROMISED = "not promised";
+    static final String STAND_IN = "stand-in";
 
     private static final Pattern RULE = Pattern.compile("^([A-Z]\\d+)_");
 
@@ -73,6 +74,11 @@ public final class Conformance implements BeforeAllCallback, AfterAllCallback, T
     /** Records the result of a rule that has no test method of its own. */
     public static void checked(Class<?> test, String rule, boolean passed) {
         result(test, rule, passed ? PASSED : FAILED, "");
+    }
+
+    /** Names the test's column after another server, which has run in place of the one in the test's name. */
+    public static void standIn(Class<?> test, String named, String actual) {
+        note(STAND_IN, contract(test), backend(test), backend(test).replace(named, actual));
     }
 
     /** Writes one line with these parts to the results, if the system property names a directory for them. */

@@ -15,6 +15,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -101,11 +102,27 @@ public final class ConformanceMatrix {
         ConformanceMatrix matrix = new ConformanceMatrix(ContractDocument.read(document), isExcuse);
         try (Stream<Path> files = Files.list(directory)) {
             for (Path file : files.sorted().toList()) {
-                Files.readAllLines(file).forEach(line -> matrix.add(line.split("\t", -1)));
+                withStandIns(Files.readAllLines(file)).forEach(line -> matrix.add(line.split("\t", -1)));
             }
         }
         matrix.findFaults();
         return matrix;
+    }
+
+    /** A test learns which server stands in only after its first lines. */
+    private static List<String> withStandIns(List<String> lines) {
+        List<String> results = new ArrayList<>(lines);
+        for (String line : lines) {
+            String[] parts = line.split("\t", -1);
+            if (parts[0].equals(Conformance.STAND_IN)) {
+                results.remove(line);
+                String column = "^([^\t]+\t" + Pattern.quote(parts[1]) + "\t)" + Pattern.quote(parts[2]) + "(?=\t|$)";
+                results.replaceAll(each -> each.startsWith(Conformance.STAND_IN)
+                        ? each
+                        : each.replaceFirst(column, "$1" + Matcher.quoteReplacement(parts[3])));
+            }
+        }
+        return results;
     }
 
     private void add(String... parts) {

@@ -2,6 +2,7 @@ package io.coordkit.testkit.server;
 
 import static io.coordkit.testkit.server.SqlEndpoint.run;
 
+import io.coordkit.testkit.internal.ServerTimeoutException;
 import io.coordkit.testkit.internal.SetUpSql;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -114,8 +115,27 @@ final class BinlogReplication implements Replication {
     private static void awaitApplied(SqlServer replica, String gtids) {
         String function = replica instanceof MySqlServer ? "WAIT_FOR_EXECUTED_GTID_SET" : "MASTER_GTID_WAIT";
         String hasApplied = "SELECT " + function + "('" + gtids + "', 1) = 0";
-        Await.until(
-                () -> run(replica, hasApplied).equals("1") || rejectErrors(replica), TIMEOUT, replica + " to catch up");
+        try {
+            Await.until(
+                    () -> run(replica, hasApplied).equals("1") || rejectErrors(replica),
+                    TIMEOUT,
+                    replica + " to catch up");
+        } catch (ServerTimeoutException e) {
+            rejectLockWait(replica, e);
+            throw e;
+        }
+    }
+
+    /** An applier that waits for a prepared branch reports no error for many minutes. */
+    private static void rejectLockWait(SqlServer replica, Exception failure) {
+        String waiting =
+                run(replica, "SELECT trx_query FROM information_schema.innodb_trx WHERE trx_state = 'LOCK WAIT'");
+        if (!waiting.isEmpty()) {
+            throw new IllegalStateException(
+                    replica + " waits for a row lock in '" + waiting + "'. Its first prepared branch is '"
+                            + column(replica, "XA RECOVER", "data") + "'",
+                    failure);
+        }
     }
 
     /** Returns false, or throws if the replica has stopped at a change that it cannot apply. */

@@ -4,8 +4,8 @@ import io.coordkit.testkit.internal.MissingServer;
 import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Optional;
-import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /** Finds the programs of servers that are installed on this machine. */
@@ -27,11 +27,16 @@ final class InstalledPrograms {
 
     /** Like {@link #find}, but returns empty if the program is missing. */
     static Optional<Path> search(String program) {
+        return all(program, List.of()).findFirst();
+    }
+
+    /** Returns all programs of this name: on the PATH, in {@code /usr/sbin}, and then in further directories. */
+    static Stream<Path> all(String program, List<String> further) {
         String path = Optional.ofNullable(System.getenv("PATH")).orElse("");
-        return Stream.concat(Pattern.compile(File.pathSeparator).splitAsStream(path), Stream.of("/usr/sbin"))
+        return Stream.of(List.of(path.split(File.pathSeparator, -1)), List.of("/usr/sbin"), further)
+                .flatMap(List::stream)
                 .filter(directory -> !directory.isEmpty())
                 .map(directory -> Path.of(directory, program))
-                .filter(Files::isExecutable)
-                .findFirst();
+                .filter(Files::isExecutable);
     }
 }

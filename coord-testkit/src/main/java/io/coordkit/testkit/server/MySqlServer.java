@@ -1,12 +1,16 @@
 package io.coordkit.testkit.server;
 
+import io.coordkit.testkit.internal.MissingServer;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.function.IntFunction;
 import java.util.stream.Stream;
 
@@ -16,7 +20,8 @@ import java.util.stream.Stream;
  * is that of MySQL, which ignores case and accents (utf8mb4).
  *
  * <p>If the server runs as a process and not in a container, it needs the program {@code mysqld} of MySQL. MariaDB has
- * a program with the same name, which does not work here.
+ * a program with the same name, which is passed over. After the PATH, the search tries {@code /usr/sbin},
+ * {@code /usr/local/mysql/bin} and {@code /opt/mysql*}.
  *
  * <p>Thread-safe. The server ends in {@link #close()}, or when the JVM exits. If the JVM is killed, the server may
  * continue to run.
@@ -76,14 +81,31 @@ public final class MySqlServer extends SqlServer {
     }
 
     /**
-     * Finds the program {@code mysqld} on this machine.
+     * Finds MySQL's program {@code mysqld} on this machine.
      *
-     * @throws IllegalStateException if there is no such program, or if it belongs to MariaDB
+     * @throws IllegalStateException if there is none
      */
     static Path program() {
-        Path program = InstalledPrograms.find("mysqld", "mysql-server-core (only in Debian unstable)");
-        ServerProgram.requireNot("MariaDB", program);
-        return program;
+        return firstOfMySql(InstalledPrograms.all("mysqld", directoriesOfArchives()));
+    }
+
+    static Path firstOfMySql(Stream<Path> programs) {
+        return programs.filter(program -> !ServerProgram.belongsTo("MariaDB", program))
+                .findFirst()
+                .orElseThrow(() -> MissingServer.because("MySQL's own mysqld is neither on the PATH nor in /usr/sbin,"
+                        + " /usr/local/mysql/bin or /opt/mysql*/bin; that of MariaDB does not count"));
+    }
+
+    /** Where MySQL is usually unpacked beside a distribution's MariaDB. Higher versions come first. */
+    private static List<String> directoriesOfArchives() {
+        String[] inOpt = Objects.requireNonNullElse(new File("/opt").list(), new String[0]);
+        return Stream.concat(
+                        Stream.of("/usr/local/mysql/bin"),
+                        Stream.of(inOpt)
+                                .filter(name -> name.startsWith("mysql"))
+                                .sorted(Comparator.reverseOrder())
+                                .map(name -> "/opt/" + name + "/bin"))
+                .toList();
     }
 
     /** Starts a container with additional environment variables. */

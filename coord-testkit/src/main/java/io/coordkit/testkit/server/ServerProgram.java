@@ -30,17 +30,9 @@ record ServerProgram(String name, String origin, String version) {
         return new ServerProgram(name, origin, version(answer(question)));
     }
 
-    /**
-     * Checks that a program does not belong to another product, which has a program with the same name.
-     *
-     * @param other the name of the other product
-     * @throws IllegalStateException if the program belongs to the other product
-     */
-    static void requireNot(String other, Path program) {
-        String output = answer(List.of(program.toString(), "--version"));
-        if (output.contains(other)) {
-            throw new IllegalStateException(program + " is a " + other + ": " + output.strip());
-        }
+    /** Whether a program belongs to this product. Several products can have a program of the same name. */
+    static boolean belongsTo(String product, Path program) {
+        return answer(List.of(program.toString(), "--version")).contains(product);
     }
 
     /** The first version number in a server's answer. */

@@ -51,6 +51,20 @@ class ConformanceMatrixTest {
     }
 
     @Test
+    void aColumn_isNamedAfterTheServerThatRan() throws Exception {
+        Files.write(
+                facts.resolve("1.tsv"),
+                List.of(
+                        "class\tIdGeneratorContract\tMySQL Redis",
+                        "stand-in\tIdGeneratorContract\tMySQL Redis\tMariaDB Redis",
+                        "rule\tIdGeneratorContract\tMySQL Redis\tI1\tpassed\t",
+                        "class\tIdGeneratorContract\tMySQL Redis Cluster"));
+
+        assertThat(ConformanceMatrix.read(facts, CONTRACT).markdown())
+                .contains("| Rule | MariaDB Redis | MySQL Redis Cluster |", "| I1 | pass | **not run** |");
+    }
+
+    @Test
     void aRuleThatWasSkippedOrDidNotRun_isAFault() throws Exception {
         Files.write(
                 facts.resolve("1.tsv"),

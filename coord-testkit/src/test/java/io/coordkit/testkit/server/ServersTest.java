@@ -113,9 +113,11 @@ class ServersTest {
     @Test
     void mariaDbIsNotAcceptedAsMySql() {
         Path mariaDb = InstalledPrograms.find("mariadbd", "mariadb-server");
-        assertThatThrownBy(() -> ServerProgram.requireNot("MariaDB", mariaDb))
-                .isInstanceOf(IllegalStateException.class)
-                .hasMessageContaining("is a MariaDB");
+        Path other = InstalledPrograms.find("true", "coreutils");
+
+        assertThat(MySqlServer.firstOfMySql(Stream.of(mariaDb, other))).isEqualTo(other);
+        assertThatThrownBy(() -> MySqlServer.firstOfMySql(Stream.of(mariaDb)))
+                .hasMessageContaining("MariaDB does not count");
     }
 
     /** When this JVM wrote the file itself, one start in seven failed. */

@@ -36,6 +36,9 @@ abstract class FacadeContract {
             long seed = first + i;
             rounds.add(Round.run(stack(), seed, Round.emptyFolder(stack().id() + "-" + seed)));
         }
+        if (rounds.getFirst().isOnMariaDb) {
+            Conformance.standIn(getClass(), "MySQL", "MariaDB");
+        }
     }
 
     @Test

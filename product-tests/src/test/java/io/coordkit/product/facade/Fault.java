@@ -1,5 +1,6 @@
 package io.coordkit.product.facade;
 
+import java.util.Comparator;
 import io.coordkit.product.facade.BankProcess.Command;
 import io.coordkit.testkit.server.RedisEndpoint;
 import io.coordkit.testkit.server.SqlEndpoint;
@@ -164,7 +165,8 @@ enum Fault {
     abstract String cause(Deployment bank);
 
     /** Each of the other faults once, in a random order. */
-    static List<Fault> plan(Stack stack, boolean isReadOnlySwitchover, Random random) {
+    static List<Fault> plan(Stores stores, boolean isReadOnlySwitchover, Random random) {
+        Stack stack = stores.stack;
         List<Fault> plan = new ArrayList<>(List.of(values()));
         plan.removeAll(OF_REDIS);
         Collections.shuffle(plan, random);
@@ -176,6 +178,11 @@ enum Fault {
         int failover = plan.indexOf(FAILOVER);
         if (failover < stall) { // a failover leaves no replica
             Collections.swap(plan, stall, failover);
+        }
+        if (stores.isMariaDb) {
+            // If MariaDB crashes in XA PREPARE or XA COMMIT, its binary log can keep what its engine has lost. The
+            // replica then stops until an operator helps. So each server crashes only when it has no replica left.
+            plan.sort(Comparator.comparing(fault -> fault == RESTART_NORTH || fault == RESTART_SOUTH));
         }
         return plan;
     }

@@ -34,7 +34,8 @@ final class Report {
     /** Writes {@code report.md} and {@code commits.svg} into the round's folder. */
     void write() {
         Path folder = round.folder;
-        String title = round.stack.title + ", seed " + round.seed;
+        String title =
+                round.stack.title.replace("MySQL", round.isOnMariaDb ? "MariaDB" : "MySQL") + ", seed " + round.seed;
         lines.addAll(List.of("### " + title, "", round.servers + missingDump(), ""));
         lines.add("| Stage | Transfers by | Committed | Aborted | Unknown | Only exceptions | Retries |");
         lines.add("|---|---|--:|--:|--:|--:|--:|");

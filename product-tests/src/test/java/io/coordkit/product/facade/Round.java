@@ -22,6 +22,7 @@ final class Round {
     final long seed;
     final Path folder;
     final String servers;
+    final boolean isOnMariaDb;
     final Stage calm;
     final Stage stormy;
 
@@ -44,8 +45,8 @@ final class Round {
      * row combine both kinds of switchover with both databases.
      */
     static Round run(Stack stack, long seed, Path folder) {
-        List<Fault> faults = Fault.plan(stack, Math.floorMod(seed, 4) < 2, random(seed));
         try (Stores stores = new Stores(stack, seed % 2 != 0)) {
+            List<Fault> faults = Fault.plan(stores, Math.floorMod(seed, 4) < 2, random(seed));
             Round round = new Round(stores, seed, folder, faults);
             new Report(round).write();
             return round;
@@ -57,6 +58,7 @@ final class Round {
         this.seed = seed;
         this.folder = folder;
         this.servers = stores.describe();
+        this.isOnMariaDb = stores.isMariaDb;
         Random random = random(seed);
         try (Deployment bank = new Deployment(stores, Mode.NAIVE, folder, random)) {
             if (bank.worksAfter("its start")) {

@@ -18,7 +18,9 @@ final class Stores implements AutoCloseable {
     final SqlEndpoint failing;
 
     private final List<Runnable> closers = new ArrayList<>();
-    private boolean isMariaDb;
+
+    /** MariaDB stands in where this machine has no MySQL. */
+    boolean isMariaDb;
 
     Stores(Stack stack, boolean northFailsOver) {
         this.stack = stack;
@@ -47,6 +49,9 @@ final class Stores implements AutoCloseable {
             try {
                 return isSemiSync ? SqlEndpoint.mySqlSemiSync() : SqlEndpoint.mySql();
             } catch (MissingServer noMySql) { // on CI, a missing server throws another exception, and fails the test
+                if (stack == Stack.MYSQL_LAST_RESOURCE) {
+                    throw noMySql; // MariaDB prepares every branch
+                }
                 isMariaDb = true;
             }
         }
@@ -60,7 +65,9 @@ final class Stores implements AutoCloseable {
     String describe() {
         String database = isMariaDb ? "MariaDB" : stack.isMySql() ? "MySQL" : "PostgreSQL";
         String lockStore = stack == Stack.MYSQL_ETCD ? "etcd" : "Redis";
-        return (isMariaDb && stack != Stack.MARIADB_REDIS ? "**MariaDB stood in for MySQL,** which needs Docker. " : "")
+        return (isMariaDb && stack != Stack.MARIADB_REDIS
+                        ? "**MariaDB stood in for MySQL,** which is missing here. "
+                        : "")
                 + "Servers: " + database + " " + north.first().version() + " and " + lockStore + " "
                 + locks.servers().get(0).version() + ".";
     }
