@@ -8,14 +8,21 @@ import java.net.InetSocketAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
 import java.nio.ByteBuffer;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A TCP proxy between clients and a server, which simulates failures of the network. It can hold back data in both
@@ -38,6 +45,7 @@ public final class TcpProxy implements AutoCloseable {
     private boolean repliesLost;
     private volatile long requestDelayNanos;
     private volatile long replyDelayNanos;
+    private volatile @Nullable Supplier<Predicate<String>> losesReply;
     private final AtomicLong requested = new AtomicLong();
 
     private TcpProxy(ServerSocket listener, InetSocketAddress target) {
@@ -93,6 +101,16 @@ public final class TcpProxy implements AutoCloseable {
     }
 
     /**
+     * From now on, ends a connection in place of the reply to certain requests, which the server has executed.
+     *
+     * @param ofConnection gives each connection its own test. When the server begins to reply, the test gets the start
+     *     of what the client has sent since the last reply, with one character for each byte
+     */
+    public void dropRepliesTo(Supplier<Predicate<String>> ofConnection) {
+        losesReply = ofConnection;
+    }
+
+    /**
      * Loses all further data of the connections that are open now, as a firewall does that has forgotten them. New
      * connections work. {@link #mend} does not end this failure.
      */
@@ -129,6 +147,7 @@ public final class TcpProxy implements AutoCloseable {
 
     /** Ends all simulated failures. Only the delays stay. */
     public void mend() {
+        losesReply = null;
         become(false, false, false);
         links.stream().filter(link -> link.lostBytes).forEach(Link::end);
     }
@@ -218,6 +237,10 @@ public final class TcpProxy implements AutoCloseable {
         private final BlockingQueue<Reply> replies = new LinkedBlockingQueue<>();
         private volatile boolean lostBytes;
         private volatile boolean forgotten;
+        private final AtomicReference<String> unanswered = new AtomicReference<>("");
+
+        /** Only for the thread that reads the replies. */
+        private final Map<Supplier<Predicate<String>>, Predicate<String>> tests = new HashMap<>();
 
         Link(Socket client) {
             this.client = client;
@@ -238,6 +261,7 @@ public final class TcpProxy implements AutoCloseable {
                     waitUntil(System.nanoTime() + requestDelayNanos);
                     passRequest();
                     if (!forgotten) {
+                        noteRequest(buffer, count);
                         server.getOutputStream().write(buffer, 0, count);
                     }
                 }
@@ -249,11 +273,26 @@ public final class TcpProxy implements AutoCloseable {
             }
         }
 
+        private void noteRequest(byte[] bytes, int count) {
+            if (losesReply != null) {
+                String part = new String(bytes, 0, count, StandardCharsets.ISO_8859_1);
+                unanswered.updateAndGet(start -> start.length() < BUFFER ? start + part : start);
+            }
+        }
+
+        private boolean losesThisReply() {
+            String request = unanswered.getAndSet("");
+            Supplier<Predicate<String>> chosen = losesReply;
+            return chosen != null
+                    && !request.isEmpty()
+                    && tests.computeIfAbsent(chosen, Supplier::get).test(request);
+        }
+
         private void readReplies() {
             byte[] buffer = new byte[BUFFER];
             try {
                 InputStream in = server.getInputStream();
-                for (int count = in.read(buffer); count >= 0; count = in.read(buffer)) {
+                for (int count = in.read(buffer); count >= 0 && !losesThisReply(); count = in.read(buffer)) {
                     replies.add(reply(Arrays.copyOf(buffer, count)));
                 }
             } catch (IOException gone) {

@@ -89,6 +89,20 @@ class TcpProxyTest {
     }
 
     @Test
+    void onlyAChosenRequestLosesItsReply_afterItsExecution() throws IOException {
+        proxy.dropRepliesTo(() -> "b"::equals);
+
+        assertThat(ask('a')).isEqualTo('a');
+        assertThat(ask('b')).as("the connection's end").isEqualTo(-1);
+        assertThat(heard).hasValue(3);
+
+        proxy.mend();
+        client.close();
+        client = connect();
+        assertThat(ask('b')).isEqualTo('b');
+    }
+
+    @Test
     void requestsWithLostRepliesAreExecuted_andTheirConnectionEnds() throws IOException {
         proxy.dropReplies();
         send(2);

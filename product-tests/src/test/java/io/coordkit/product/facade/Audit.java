@@ -1,6 +1,8 @@
 package io.coordkit.product.facade;
 
+import static java.util.stream.Collectors.counting;
 import static java.util.stream.Collectors.groupingBy;
+import static java.util.stream.Collectors.toSet;
 
 import io.coordkit.product.facade.Books.Account;
 import io.coordkit.product.facade.Event.Action;
@@ -11,6 +13,7 @@ import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** Judges the bank only by its business tables, and by what its callers were told. It never asks Coordkit. */
 final class Audit {
@@ -23,6 +26,7 @@ final class Audit {
         audit.checkIds(histories);
         audit.checkLineIds(histories);
         audit.checkOutcomes(books, histories);
+        audit.checkReceipts(books, histories);
         audit.checkBalances(books);
         audit.checkNothingIsOpen(books);
         return audit.findings;
@@ -85,6 +89,21 @@ final class Audit {
             }
         }
         unexplained.keySet().forEach(number -> findings.add(new Finding(Check.OUTCOMES, number, "was never ordered")));
+    }
+
+    /** Local work commits if and only if its transfer does, also if the customer has never learnt the outcome. */
+    private void checkReceipts(Books books, List<History> histories) {
+        Set<Long> booked = books.entries().stream().map(Books.Entry::transfer).collect(toSet());
+        Map<Long, Long> receipts = books.receipts().stream().collect(groupingBy(number -> number, counting()));
+        for (History history : histories) {
+            long number = history.transfer().number();
+            long found = receipts.getOrDefault(number, 0L);
+            boolean isBooked = booked.contains(number);
+            if (found != (isBooked && history.transfer().hasReceipt() ? 1 : 0)) {
+                String money = isBooked ? "has moved money" : "has moved no money";
+                findings.add(new Finding(Check.OUTCOMES, number, money + ", and has " + found + " receipts"));
+            }
+        }
     }
 
     private static boolean agree(Told told, Transfer transfer, List<Books.Entry> entries) {

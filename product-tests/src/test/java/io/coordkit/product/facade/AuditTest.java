@@ -7,6 +7,7 @@ import io.coordkit.product.facade.Event.Action;
 import io.coordkit.product.facade.Finding.Check;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
@@ -21,6 +22,7 @@ class AuditTest {
     private final List<Event> events = new ArrayList<>();
     private final List<Books.Entry> entries = new ArrayList<>();
     private final Map<Integer, Long> balances = new TreeMap<>();
+    private final List<Long> receipts = new ArrayList<>();
     private long reserved;
 
     private void tell(Transfer transfer, String actions) {
@@ -44,7 +46,7 @@ class AuditTest {
         List<Account> accounts = Stream.concat(Books.NORTH.stream(), Books.SOUTH.stream())
                 .map(id -> new Account(id, balanceOf(id), id == 1 ? reserved : 0))
                 .toList();
-        return Audit.of(new Books(accounts, entries, List.of()), History.of(events));
+        return Audit.of(new Books(accounts, entries, receipts, List.of()), History.of(events));
     }
 
     @ParameterizedTest
@@ -81,6 +83,7 @@ class AuditTest {
     @Test
     void lostUpdatesThatCancelOut_areFound() {
         Transfer second = new Transfer(Transfer.Kind.TWO_PHASE, 2, 102, 1, 9, 5);
+        receipts.add(second.number());
         for (Transfer transfer : List.of(TRANSFER, second)) {
             balances.clear();
             tell(transfer, "CALLED COMMITTED");
@@ -92,6 +95,17 @@ class AuditTest {
                 .containsExactly(
                         "transfer-2 lost an update of account 1: it began with 1000000, but transfer-1 had left 999930",
                         "transfer-2 lost an update of account 9: it began with 1000000, but transfer-1 had left 1000070");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 0, 1", "true, 1, 0", "true, 2, 1", "false, 0, 0", "false, 1, 1"})
+    void localWork_existsOnceIfMoneyHasMoved_andOtherwiseNot(boolean hasMoved, int stored, int findings) {
+        Transfer withReceipt = new Transfer(Transfer.Kind.TWO_PHASE, 2, 102, 1, 9, 5);
+        tell(withReceipt, "CALLED UNKNOWN");
+        book(withReceipt, hasMoved ? withReceipt.accounts() : List.of());
+        receipts.addAll(Collections.nCopies(stored, withReceipt.number()));
+
+        assertThat(audit()).hasSize(findings).allMatch(finding -> finding.check() == Check.OUTCOMES);
     }
 
     @Test

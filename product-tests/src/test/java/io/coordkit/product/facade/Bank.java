@@ -8,11 +8,15 @@ import io.coordkit.lock.Mutex;
 import io.coordkit.product.facade.Event.Action;
 import io.coordkit.sql.SqlFence;
 import io.coordkit.txn.Codec;
+import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
+import io.coordkit.txn.Tcc.TccBody;
+import io.coordkit.txn.TwoPhase.TwoPhaseBody;
 import io.coordkit.txn.tcc.TccSteps;
 import io.coordkit.txn.twophase.XaDatabase;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.HashMap;
@@ -157,23 +161,37 @@ final class Bank {
     }
 
     private Outcome<String> tcc(Transfer transfer) throws InterruptedException {
-        return kit.tcc().begin(transfer.gid()).run(tx -> {
+        TccBody<String> body = tx -> {
             tx.call(CREDIT, transfer.text());
             tx.call(DEBIT, transfer.text());
             return "moved";
-        });
+        };
+        var transaction = kit.tcc().begin(transfer.gid());
+        return transfer.hasReceipt() ? transaction.run(body, receipt(transfer)) : transaction.run(body);
     }
 
     private Outcome<String> twoPhase(Transfer transfer, Hold north, Hold south, Runnable afterWrites)
             throws InterruptedException {
-        return kit.twoPhase().begin(transfer.gid()).run(tx -> {
+        TwoPhaseBody<String> body = tx -> {
             XaDatabase.jdbi(tx, "north")
                     .useHandle(db -> change(db, transfer, transfer.accounts().get(0), north));
             XaDatabase.jdbi(tx, "south")
                     .useHandle(db -> change(db, transfer, transfer.accounts().get(1), south));
             afterWrites.run();
             return "moved";
-        });
+        };
+        var transaction = kit.twoPhase().begin(transfer.gid());
+        return transfer.hasReceipt() ? transaction.run(body, receipt(transfer)) : transaction.run(body);
+    }
+
+    private static LocalWork<String> receipt(Transfer transfer) {
+        return (connection, moved) -> {
+            try (PreparedStatement insert =
+                    connection.prepareStatement("INSERT INTO ledger_receipt (transfer) VALUES (?)")) {
+                insert.setLong(1, transfer.number());
+                insert.executeUpdate();
+            }
+        };
     }
 
     private void change(Handle db, Transfer transfer, int account, Hold hold) throws SQLException {

@@ -11,8 +11,9 @@ import org.jdbi.v3.core.transaction.TransactionIsolationLevel;
  * The business tables of both databases, and the prepared transactions that their servers list.
  *
  * @param entries those of each account in the order of its changes
+ * @param receipts the numbers of their transfers
  */
-record Books(List<Account> accounts, List<Entry> entries, List<String> prepared) {
+record Books(List<Account> accounts, List<Entry> entries, List<Long> receipts, List<String> prepared) {
     /** The numbers of the accounts in each database. They are few, so that transfers compete for them. */
     static final List<Integer> NORTH = IntStream.rangeClosed(1, 8).boxed().toList();
 
@@ -32,6 +33,7 @@ record Books(List<Account> accounts, List<Entry> entries, List<String> prepared)
                     + " fence_era INT NOT NULL DEFAULT 0, fence_token BIGINT NOT NULL DEFAULT 0)");
             db.execute("CREATE TABLE ledger_entry"
                     + " (id SERIAL PRIMARY KEY, transfer BIGINT, account INT, cents BIGINT, balance BIGINT)");
+            db.execute("CREATE TABLE ledger_receipt (id SERIAL PRIMARY KEY, transfer BIGINT)");
             for (int account : accounts) {
                 db.execute(
                         "INSERT INTO ledger_account (id, balance, reserved) VALUES (?, ?, 0)",
@@ -43,7 +45,7 @@ record Books(List<Account> accounts, List<Entry> entries, List<String> prepared)
 
     /** Lists prepared transactions first. If there are none, and no teller works, the databases agree. */
     static Books read(List<String> urls) {
-        Books books = new Books(new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
+        Books books = new Books(new ArrayList<>(), new ArrayList<>(), new ArrayList<>(), new ArrayList<>());
         List<String> withTimeouts = urls.stream().map(Mode.FENCED::adapt).toList();
         withTimeouts.forEach(url -> books.prepared.addAll(preparedAt(url)));
         withTimeouts.forEach(
@@ -66,6 +68,7 @@ record Books(List<Account> accounts, List<Entry> entries, List<String> prepared)
         db.select("SELECT transfer, account, cents, balance FROM ledger_entry ORDER BY id")
                 .map((row, context) -> new Entry(row.getLong(1), row.getInt(2), row.getLong(3), row.getLong(4)))
                 .forEach(entries::add);
+        db.select("SELECT transfer FROM ledger_receipt").mapTo(Long.class).forEach(receipts::add);
     }
 
     boolean isSettled() {

@@ -134,7 +134,7 @@ final class Deployment implements AutoCloseable {
         tell(Command.STOP);
         expect(() -> machines.stream().allMatch(Machine::hasStopped), "A teller's call does not return");
         List<History> histories = History.of(events());
-        Books books = new Books(List.of(), List.of(), List.of());
+        Books books = new Books(List.of(), List.of(), List.of(), List.of());
         try {
             await(() -> Books.read(urls).isSettled());
             books = Books.read(urls);

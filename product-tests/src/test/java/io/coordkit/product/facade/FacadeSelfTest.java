@@ -8,6 +8,9 @@ import io.coordkit.testkit.server.TcpProxy;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.regex.Pattern;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -21,7 +24,11 @@ class FacadeSelfTest {
     /** The second process begins there. Its transfers stay apart from the duplicate segment. */
     private static final long SECOND_SEGMENT = 1_001;
 
+    private static final Pattern GID = Pattern.compile("transfer-(\\d+)");
+
+    private final Set<Long> forgotten = ConcurrentHashMap.newKeySet();
     private Transfer doubled;
+    private Stage before;
     private Stage stage;
 
     @BeforeAll
@@ -29,12 +36,13 @@ class FacadeSelfTest {
         try (Stores stores = new Stores(Stack.MARIADB_REDIS, true);
                 Deployment bank = new Deployment(stores, Mode.FENCED, Round.emptyFolder("planted"), new Random(1))) {
             assertThat(bank.worksAfter("its start")).isTrue();
-            Stage before = bank.finish();
-            assertThat(before.findings()).isEmpty();
+            new LostAnswers(decision -> forget(bank, decision)).cause(bank, 20);
+            before = bank.finish();
             doubled = before.histories().stream()
                     .filter(history -> history.told() == History.Told.COMMITTED)
                     .map(History::transfer)
                     .filter(transfer -> transfer.kind() == Transfer.Kind.TCC && transfer.number() >= SECOND_SEGMENT)
+                    .filter(transfer -> !forgotten.contains(transfer.number()))
                     .findFirst()
                     .orElseThrow();
             bank.machines.forEach(Machine::close);
@@ -60,6 +68,15 @@ class FacadeSelfTest {
         }
     }
 
+    /** The coordinator then finds no decision, and rolls back. */
+    private void forget(Deployment bank, String decision) {
+        GID.matcher(decision).results().forEach(gid -> {
+            forgotten.add(Long.valueOf(gid.group(1)));
+            Jdbi.create(bank.urls.get(0))
+                    .useHandle(db -> db.execute("DELETE FROM coordkit_txn_log WHERE gid = ?", gid.group()));
+        });
+    }
+
     private long entriesOfDoubled(Deployment bank) {
         return Books.read(bank.urls).entries().stream()
                 .filter(entry -> entry.transfer() == doubled.number())
@@ -71,6 +88,13 @@ class FacadeSelfTest {
                 .filter(finding -> finding.check() == check)
                 .map(Finding::text)
                 .toList();
+    }
+
+    @Test
+    void aRollbackAfterALostAnswer_isFound_andNoOtherTransferIsBlamed() {
+        assertThat(before.findings())
+                .anyMatch(finding -> finding.text().endsWith(" receipts"))
+                .allMatch(finding -> forgotten.containsAll(finding.transfers()));
     }
 
     @Test

@@ -1,6 +1,5 @@
 package io.coordkit.product.facade;
 
-import java.util.Comparator;
 import io.coordkit.product.facade.BankProcess.Command;
 import io.coordkit.testkit.server.RedisEndpoint;
 import io.coordkit.testkit.server.SqlEndpoint;
@@ -10,6 +9,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Random;
 import java.util.function.Consumer;
@@ -60,6 +60,13 @@ enum Fault {
                 sleep(Duration.ofSeconds(1));
             }
             return "Cut connections";
+        }
+    },
+    LOST_ANSWERS {
+        @Override
+        String cause(Deployment bank) {
+            new LostAnswers(decision -> {}).cause(bank, 40);
+            return "Lost answers to decisions";
         }
     },
     RESTART_LOCK_STORE {

@@ -53,6 +53,11 @@ final class Machine implements AutoCloseable {
         network.get(network.size() - 1).delayRequests(Duration.ofMillis(30));
     }
 
+    /** The way to the database with the transaction log. */
+    TcpProxy toNorth() {
+        return network.get(network.size() - 2);
+    }
+
     void tell(Command command) {
         process.tell(command.name());
     }

@@ -39,6 +39,11 @@ record Transfer(Kind kind, long number, long reference, int from, int to, long c
         return "transfer-" + number;
     }
 
+    /** Every second transfer stores a receipt as local work, which commits with its decision. */
+    boolean hasReceipt() {
+        return number % 2 == 0;
+    }
+
     /** Both accounts, in the order in which every transfer locks them. */
     List<Integer> accounts() {
         return List.of(Math.min(from, to), Math.max(from, to));
