@@ -7,7 +7,6 @@ import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.jdbc.internal.runner.CallerTransactions;
 import io.coordkit.jdbc.internal.runner.UserCodeRunner;
-import io.coordkit.jdbc.internal.search.CallerConnections;
 import io.coordkit.outbox.Outbox;
 import io.coordkit.txn.TxnException;
 import java.sql.Connection;
@@ -36,14 +35,7 @@ record OutboxTransactions(UserCodeRunner runner, CallerTransactions callers, Wor
         if (ended.isPresent()) { // if each listener waited for a second connection, they could deadlock the pool
             return runner.on(ended.get()).run(name, work);
         }
-        if (!runner.bypassesWrapper()) {
-            return runner.run(name, work);
-        }
-        try { // the wrapper may prepare the connection for this thread's tenant
-            return CallerConnections.withoutDeadline(runner.executor(), caller -> runner.run(name, work, caller));
-        } catch (CallerConnections.WrongTables e) {
-            throw new IllegalStateException(name + " is rejected, because " + e.reason);
-        }
+        return runner.runForCaller(name, work);
     }
 
     /** Without a connection as its argument, {@code send} wraps the conflict. Other exceptions of Coordkit are final. */

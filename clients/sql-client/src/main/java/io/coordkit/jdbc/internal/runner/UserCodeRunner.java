@@ -96,6 +96,18 @@ public final class UserCodeRunner {
         return BudgetPermit.<T>inTransaction(executor.budget(), new NewTransaction<>(this, name, work, null)::run);
     }
 
+    /** As {@link #run(String, Work)}, on a connection that a wrapper of the pool has prepared for this thread's tenant. */
+    public <T extends @Nullable Object> T runForCaller(String name, Work<T> work) throws SQLException {
+        if (!bypassesWrapper()) {
+            return run(name, work);
+        }
+        try {
+            return CallerConnections.withoutDeadline(executor, caller -> run(name, work, caller));
+        } catch (CallerConnections.WrongTables e) {
+            throw new IllegalStateException(name + " is rejected, because " + e.reason);
+        }
+    }
+
     /** As {@link #run(String, Work)}, inside {@link #asCaller}. Such work takes no permit of the budget. */
     public <T extends @Nullable Object> T run(String name, Work<T> work, CallerConnections caller) throws SQLException {
         caller.beforeTransaction();
@@ -128,7 +140,7 @@ public final class UserCodeRunner {
     }
 
     /** Whether {@link #run(String, Work)} would hide this thread of the application from a wrapper of the pool. */
-    public boolean bypassesWrapper() {
+    private boolean bypassesWrapper() {
         Facts facts = executor.facts();
         return facts.has(Fact.WRAPPED)
                 && !(framework.borrowsAsCaller() || facts.has(Fact.HOOK) || facts.has(Fact.OWN_THREAD));
