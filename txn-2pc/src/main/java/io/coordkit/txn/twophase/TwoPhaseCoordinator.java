@@ -74,7 +74,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
     private final SystemScheduler scheduler;
     private final BackgroundLoop purges;
 
-    private final AtomicInteger serial = new AtomicInteger();
+    private final TransactionOpener opener;
     private final @Nullable OnePhaseCommit onePhase;
     private final CommitPlanner planner;
     private final EarlierRuns earlierRuns = new EarlierRuns(this::outcome);
@@ -96,6 +96,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
                 onePhase == null ? null : new UnknownOnePhaseOutcomes(onePhase, coordinator, options.resolveAfter),
                 options.lastResource,
                 options.keepLocks);
+        this.opener = new TransactionOpener(planner, databases, earlierRuns, scheduler, new AtomicInteger());
         this.scans = scans;
         this.scheduler = scheduler;
         this.purges = Purge.loop(
@@ -112,7 +113,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
 
     @Override
     public TwoPhaseCall begin(String gid) {
-        return new TwoPhaseRun(gid, planner, databases, earlierRuns, scheduler, serial);
+        return new TwoPhaseRun(gid, opener);
     }
 
     @Override
