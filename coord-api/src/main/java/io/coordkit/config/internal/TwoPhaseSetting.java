@@ -13,12 +13,11 @@ public final class TwoPhaseSetting {
             .help("Whether a transaction that uses only one database commits there directly, [in one"
                     + " phase](transactions.md#one-phase)");
     public static final Setting<Boolean> LAST_RESOURCE = TABLE.flag("last-resource", true)
-            .help("Whether a branch in the log's PostgreSQL database [commits with the"
+            .help("Whether a branch in the log's own database [commits with the"
                     + " decision](transactions.md#last-resource-commit), instead of being prepared");
-    public static final Setting<Boolean> LAST_RESOURCE_ON_MYSQL = TABLE.flag("last-resource-on-mysql", false)
+    public static final Setting<Boolean> LAST_RESOURCE_ON_MYSQL = TABLE.flag("last-resource-on-mysql", true)
             .help("Whether `last-resource` also applies to a log in [MySQL 8.0.30 or"
-                    + " later](transactions.md#last-resource-commit-on-mysql). The databases' URLs need"
-                    + " `allowMultiQueries=true`.");
+                    + " later](transactions.md#last-resource-commit-on-mysql)");
     public static final Setting<Boolean> KEEP_LOCKS = TABLE.flag("keep-locks", true)
             .help("Whether a MySQL branch that has changed nothing [keeps its row"
                     + " locks](../guides/two-phase-commit.md#mysql-8-mariadb-1011-or-later) during local work and"

@@ -154,31 +154,6 @@ public class Statements {
     }
 
     /**
-     * Runs statements that are separated by semicolons, and returns the row of the query with which they end. That row
-     * proves that all have run.
-     */
-    public final <T> T afterStatements(Row<T> reader, String sql, @Nullable Object... arguments) throws SQLException {
-        if (arguments.length == 0) { // drivers take longer to prepare a short text than to run it
-            try (Statement statement = connection.createStatement()) {
-                return run(statement, () -> firstRow(statement, statement.execute(sql), reader));
-            }
-        }
-        try (PreparedStatement statement = connection.prepareStatement(sql)) {
-            bind(statement, arguments);
-            return run(statement, () -> firstRow(statement, statement.execute(), reader));
-        }
-    }
-
-    private static <T> T firstRow(Statement statement, boolean isAtRows, Row<T> reader) throws SQLException {
-        for (boolean hasRows = isAtRows; !hasRows; hasRows = statement.getMoreResults()) {
-            if (statement.getUpdateCount() == -1) {
-                throw new SQLException("The driver has not returned the results of all statements");
-            }
-        }
-        return read(statement.getResultSet(), reader).get(0);
-    }
-
-    /**
      * Runs statements with a setting, and then restores the earlier value. In auto-commit mode, a setting that ends with
      * its transaction travels with each statement. So it takes no round trip of its own, and no transaction stays open
      * if this process freezes.

@@ -53,8 +53,7 @@ final class BankProcess {
         this.mode = mode;
         this.journal = journal;
         pool.setJdbcUrl(north);
-        bank = new Bank(
-                mode, stack, journal, lockUri, pool, Database.xa(stack.adapt(north)), Database.xa(stack.adapt(south)));
+        bank = new Bank(mode, stack, journal, lockUri, pool, Database.xa(north), Database.xa(south));
     }
 
     /** The arguments are the mode, the folder, a name, a seed, the lock URI, the URLs of both databases, and the stack. */

@@ -28,13 +28,7 @@ enum Stack {
 
     /** They replace those of the {@link Mode}. Last-resource commit needs a lease as long as the timeout. */
     Map<String, String> settings() {
-        return this == MYSQL_LAST_RESOURCE
-                ? Map.of("coordkit.two-phase.last-resource-on-mysql", "true", "coordkit.two-phase.lease", "10s")
-                : Map.of();
-    }
-
-    String adapt(String xaUrl) {
-        return this == MYSQL_LAST_RESOURCE ? xaUrl + "&allowMultiQueries=true" : xaUrl;
+        return this == MYSQL_LAST_RESOURCE ? Map.of("coordkit.two-phase.lease", "10s") : Map.of();
     }
 
     /** MariaDB counts too. */

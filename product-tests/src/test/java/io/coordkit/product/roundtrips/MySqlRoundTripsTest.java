@@ -9,11 +9,13 @@ import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.tcc.TccSteps;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -55,6 +57,40 @@ class MySqlRoundTripsTest {
                 assertThat(least.size()).as("%n%s", RoundTripsTest.show(least)).isEqualTo(expected);
             }
         }
+    }
+
+    /** Narayana's ten statements, and the check for a read-only server. */
+    @Test
+    void twoPhaseCommit_onConnectionsInConstantUse() throws Exception {
+        String id = UUID.randomUUID().toString().replace('-', '_');
+        String north = Servers.shared().mySql().createDatabase("north_" + id);
+        String south = Servers.shared().mySql().createDatabase("south_" + id);
+        try (Wire wire = new Wire(north, true);
+                HikariDataSource pool = new HikariDataSource()) {
+            pool.setJdbcUrl(wire.uriOf(north));
+            try (Coordkit kit = Coordkit.on(pool)
+                    .set("coordkit.two-phase.databases.north.jdbc-url", wire.uriOf(north))
+                    .set("coordkit.two-phase.databases.south.jdbc-url", wire.uriOf(south))
+                    .open()) {
+                List<Request> least = RoundTripsTest.least(11, kit, on -> UsualCalls.record(wire, () -> transfer(on)));
+
+                assertThat(least.size()).as("%n%s", RoundTripsTest.show(least)).isEqualTo(11);
+            }
+        }
+    }
+
+    private static void transfer(Coordkit kit) throws InterruptedException {
+        kit.twoPhase()
+                .begin(UUID.randomUUID().toString())
+                .run(tx -> {
+                    for (String database : List.of("north", "south")) {
+                        try (Statement statement = tx.connection(database).createStatement()) {
+                            statement.execute("SELECT 1");
+                        }
+                    }
+                    return true;
+                })
+                .orElseThrow();
     }
 
     private static void sell(Coordkit kit) throws InterruptedException {

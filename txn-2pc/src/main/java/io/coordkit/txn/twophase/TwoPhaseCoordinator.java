@@ -294,7 +294,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
 
         /**
          * Sets whether transactions use last-resource commit, which they do by default. If the log is in one of a
-         * transaction's PostgreSQL databases, the branch there is then not prepared. It votes last, by committing
+         * transaction's PostgreSQL or MySQL databases, the branch there is then not prepared. It votes last, by committing
          * together with the decision, which saves two forced writes. The promises are the same, and coordinators on one
          * log may differ in this setting.
          */
@@ -304,10 +304,9 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
         }
 
         /**
-         * Sets whether {@link #lastResource} also applies to a log in MySQL 8.0.30 or later, which it does not by default.
-         * The URL of each MySQL {@code XADataSource} needs {@code allowMultiQueries=true}, so that each vote takes one
-         * round trip. The branch in the log's database is prepared as usual, with a warning, if it lacks that option, if
-         * its server is MariaDB or older, or if its transaction has more time left than the {@link #lease}.
+         * Sets whether {@link #lastResource} also applies to a log in MySQL 8.0.30 or later, which it does by default.
+         * The branch in the log's database is prepared as usual if its server is MariaDB or older, or if its transaction
+         * has more time left than the {@link #lease}.
          */
         public Builder lastResourceOnMySql(boolean isUsed) {
             lastResourceOnMySql = isUsed;

@@ -63,6 +63,9 @@ public final class FragileProcess {
     /** The point at which a branch commits together with the decision. */
     static final String DECIDING_COMMIT = "last-resource commit";
 
+    /** On MySQL, this point comes before {@link #DECIDING_COMMIT}. */
+    static final String DECIDING_INSERT = "INSERT INTO coordkit_txn_log";
+
     /** What dies or is lost. */
     public enum Victim {
         PROCESS,
@@ -349,9 +352,9 @@ public final class FragileProcess {
     private static String xaCall(String sql) {
         if (sql.startsWith("SET LOCAL idle_in_transaction_session_timeout")) {
             return "XAResource.start";
-        } else if (sql.contains("PREPARE TRANSACTION '") || sql.contains("; XA PREPARE ")) {
+        } else if (sql.contains("PREPARE TRANSACTION '")) {
             return "XAResource.prepare";
-        } else if (sql.contains("; SAVEPOINT coordkit_decision;") || sql.contains(" ONE PHASE; ")) {
+        } else if (sql.contains("; SAVEPOINT coordkit_decision;")) {
             return DECIDING_COMMIT;
         }
         return sql.contains("pg_prepared_xacts") ? "XAResource.recover" : "";
@@ -413,7 +416,10 @@ public final class FragileProcess {
                     if (NOT_USED.contains(method.getName()) || method.getDeclaringClass() == Object.class) {
                         return invoke(resource, method, arguments);
                     }
-                    String what = what(XAResource.class, method);
+                    boolean decides = method.getName().equals("commit")
+                            && arguments[1].equals(true)
+                            && passed.containsKey(DECIDING_INSERT + " answered");
+                    String what = decides ? DECIDING_COMMIT : what(XAResource.class, method);
                     fail(strike(what, false, connection, kill));
                     Object answer = invoke(resource, method, arguments);
                     fail(strike(what, true, connection, kill));

@@ -41,13 +41,13 @@ class MySqlLastResourceFailoverTest extends MySqlLastResourceFixture {
 
     private List<String> waitingDecisions() {
         return shop.query("SELECT info FROM information_schema.processlist WHERE info LIKE 'INSERT%txn_log%'"
-                + " AND info NOT LIKE '%ONE PHASE%'");
+                + " AND info NOT LIKE '%FROM DUAL%'");
     }
 
     /** The coordinator's retry of the vote may find the branch in {@code XA RECOVER}. */
     @Test
     void aCommitThatIsListedAsPrepared_isNoVote() throws Exception {
-        TwoPhase coordinator = open(builder(shop.url() + MULTI_QUERIES + "&socketTimeout=2000"));
+        TwoPhase coordinator = open(builder(shop.url() + "&socketTimeout=2000"));
         run(coordinator, "connect", both("connect")).orElseThrow();
         endpoint.awaitReplicated();
         endpoint.stallReplica();

@@ -18,8 +18,6 @@ import org.junit.jupiter.api.Timeout;
 @Tag("conformance")
 @Timeout(120)
 abstract class MySqlLastResourceFixture {
-    static final String MULTI_QUERIES = "&allowMultiQueries=true";
-
     private final Deque<AutoCloseable> closing = new ArrayDeque<>();
     final TestShop shop;
     final TestShop other;
@@ -47,17 +45,16 @@ abstract class MySqlLastResourceFixture {
         return TwoPhaseCoordinator.builder()
                 .log(SqlTxnLog.using((DataSource) XaSources.of(logUrl)))
                 .lease(TestShop.MAX_WAIT)
-                .lastResourceOnMySql(true)
                 .database(XaDatabase.of("shop", XaSources.of(shopUrl)))
                 .database(XaDatabase.of("other", XaSources.of(otherUrl)));
     }
 
     TwoPhaseCoordinator.Builder builder(String shopUrl) {
-        return builder(shop.url(), shopUrl, other.url() + MULTI_QUERIES);
+        return builder(shop.url(), shopUrl, other.url());
     }
 
     TwoPhaseCoordinator.Builder builder() {
-        return builder(shop.url() + MULTI_QUERIES);
+        return builder(shop.url());
     }
 
     TwoPhase open(TwoPhaseCoordinator.Builder builder) {

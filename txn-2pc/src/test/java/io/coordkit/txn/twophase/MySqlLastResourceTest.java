@@ -46,7 +46,7 @@ class MySqlLastResourceTest extends MySqlLastResourceFixture {
     }
 
     private String through(TcpProxy proxy, TestShop database) {
-        return database.url().replace(server.address(), proxy.address()) + MULTI_QUERIES;
+        return database.url().replace(server.address(), proxy.address());
     }
 
     private List<String> prepared() {
@@ -63,11 +63,12 @@ class MySqlLastResourceTest extends MySqlLastResourceFixture {
                 "&useServerPrepStmts=true&cachePrepStmts=true",
                 "&useCursorFetch=true&defaultFetchSize=1",
                 "&defaultFetchSize=-2147483648",
+                "&pinGlobalTxToPhysicalConnection=true&allowMultiQueries=true",
                 "&rewriteBatchedStatements=true&useLocalSessionState=true&useAffectedRows=true",
                 "&characterEncoding=latin1&sessionVariables=sql_mode='ANSI,NO_BACKSLASH_ESCAPES'"
             })
     void withAnyOptionsOfTheDriver_theBranchDecides_andARetryHasNoEffect(String options) throws Exception {
-        TwoPhase coordinator = open(builder(shop.url() + MULTI_QUERIES + options));
+        TwoPhase coordinator = open(builder(shop.url() + options));
 
         assertCommitted(run(coordinator, "a", both("a")), true);
         assertCommitted(run(coordinator, "a", both("again")), true);
@@ -78,19 +79,17 @@ class MySqlLastResourceTest extends MySqlLastResourceFixture {
 
     @Test
     void aBranchInAnotherDatabaseOfTheServer_neverDecides() throws Exception {
-        assertCommitted(run(open(builder(shop.url())), "a", both("a")), false);
+        TwoPhase coordinator = open(builder());
+
+        run(coordinator, "a", tx -> tx.connection("other").isValid(0)).orElseThrow();
+
+        assertThat(shop.query("SELECT by_branch FROM watched WHERE gid = 'a'")).containsExactly("0");
     }
 
     @Test
-    void theReleasedSettingAlone_prepares() throws Exception {
+    void withEitherSettingOff_prepares() throws Exception {
         assertCommitted(run(open(builder().lastResourceOnMySql(false).lastResource(true)), "a", both("a")), false);
         assertCommitted(run(open(builder().lastResource(false)), "b", both("b")), false);
-    }
-
-    @ParameterizedTest
-    @ValueSource(strings = {"", MULTI_QUERIES + "&pinGlobalTxToPhysicalConnection=true"})
-    void anUnsuitableDriver_prepares(String options) throws Exception {
-        assertCommitted(run(open(builder(shop.url(), shop.url() + options, other.url())), "a", both("a")), false);
     }
 
     @Test
@@ -110,7 +109,7 @@ class MySqlLastResourceTest extends MySqlLastResourceFixture {
                 "GRANT ALL ON coordkit_xa_resource TO " + clerk);
         String url = shop.url()
                 .replaceFirst("user=root&password=[^&]*", "user=" + clerk.replace("'", "") + "&password=secret");
-        TwoPhase coordinator = open(builder(shop.url(), url + MULTI_QUERIES, other.url()));
+        TwoPhase coordinator = open(builder(shop.url(), url, other.url()));
 
         assertCommitted(run(coordinator, "a", both("a")), false);
         assertCommitted(run(coordinator, "b", both("b")), false);
@@ -122,8 +121,7 @@ class MySqlLastResourceTest extends MySqlLastResourceFixture {
             String copy = second.createDatabase(shop.name());
             Jdbi.create(copy).useHandle(db -> db.execute("CREATE TABLE item (id VARCHAR(64) PRIMARY KEY)"));
             SqlTxnLog.using((DataSource) XaSources.of(copy)).close();
-            try (TwoPhase coordinator =
-                    builder(shop.url(), copy + MULTI_QUERIES, other.url()).open()) {
+            try (TwoPhase coordinator = builder(shop.url(), copy, other.url()).open()) {
                 run(coordinator, "a", both("a")).orElseThrow();
             }
 
@@ -133,7 +131,7 @@ class MySqlLastResourceTest extends MySqlLastResourceFixture {
     }
 
     @Test
-    void afterACommitAnAbortAndARetry_theConnectionHasItsIdleTimeoutAgain() throws Exception {
+    void afterACommitAnAbortAndARetry_theConnectionIsReused_andWaitsLongEnoughForItsNextBody() throws Exception {
         TwoPhase coordinator = open(builder()
                 .participant(
                         "unwilling",
@@ -141,8 +139,15 @@ class MySqlLastResourceTest extends MySqlLastResourceFixture {
                                 call.operation() == Operation.TRY
                                         ? new BranchReply.Refused(BranchReply.Code.BUSINESS, "not today")
                                         : new BranchReply.Done())));
-        String note = "INSERT INTO session SELECT CONCAT(CONNECTION_ID(), ' ', @@wait_timeout)";
-        shop.execute("CREATE TABLE session (seen TEXT)");
+        String note = "INSERT INTO session SELECT CONNECTION_ID(), @@wait_timeout";
+        shop.execute("CREATE TABLE session (id INT, seconds INT)");
+        for (String gid : List.of("short-1", "short-2", "short-3")) {
+            coordinator
+                    .begin(gid)
+                    .timeout(TestShop.MAX_WAIT.dividedBy(2))
+                    .run(both(gid))
+                    .orElseThrow();
+        }
 
         assertCommitted(run(coordinator, "a", both("a", note)), true);
         assertCommitted(run(coordinator, "b", both("b", note)), true);
@@ -152,10 +157,20 @@ class MySqlLastResourceTest extends MySqlLastResourceFixture {
         assertCommitted(run(coordinator, "d", both("d", note)), true);
 
         assertWritten("c", false);
-        assertThat(shop.query("SELECT DISTINCT seen FROM session"))
-                .singleElement()
-                .asString()
-                .endsWith(" 60");
+        assertThat(shop.query("SELECT DISTINCT id FROM session")).hasSize(1);
+        assertThat(shop.query("SELECT id FROM session WHERE seconds < " + TestShop.MAX_WAIT.toSeconds()))
+                .isEmpty();
+    }
+
+    @Test
+    void aConnectionThatIsSeldomUsed_getsItsIdleTimeoutBack() throws Exception {
+        TwoPhase coordinator = open(builder());
+        shop.execute("CREATE TABLE session (seconds INT)");
+
+        assertCommitted(run(coordinator, "a", both("a")), true);
+        assertCommitted(run(coordinator, "b", both("b", "INSERT INTO session SELECT @@wait_timeout")), true);
+
+        assertThat(shop.query("SELECT seconds FROM session")).containsExactly("60");
     }
 
     @Test
@@ -173,7 +188,7 @@ class MySqlLastResourceTest extends MySqlLastResourceFixture {
     void afterTheDeadline_theBranchInsertsNoDecision() throws Exception {
         long later = Instant.now().plus(Duration.ofHours(1)).getEpochSecond();
 
-        TwoPhase coordinator = open(builder(shop.url() + MULTI_QUERIES + "&sessionVariables=timestamp=" + later));
+        TwoPhase coordinator = open(builder(shop.url() + "&sessionVariables=timestamp=" + later));
 
         assertCommitted(run(coordinator, "a", both("a")), false);
     }

@@ -16,6 +16,13 @@ class MySqlSwitchoverTest extends BinlogSwitchoverCases {
     }
 
     @Test
+    void ifTheOldPrimaryKeepsItsConnections_noLastResourceCommitIsHalfLost() throws Exception {
+        try (PausedTransfers transfers = new PausedTransfers(shop, true)) {
+            transfers.assertWholeAfter(endpoint::switchOver);
+        }
+    }
+
+    @Test
     void superReadOnly_alsoStopsTheVoteOfAnAdministrator() throws Exception {
         TwoPhase coordinator = asAdministrator();
         onOldPrimary("SET GLOBAL read_only = 1");

@@ -12,6 +12,7 @@ import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TwoPhase.TwoPhaseCall;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.twophase.PausingSource.Fate;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -25,6 +26,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.stream.IntStream;
+import javax.sql.DataSource;
 
 /**
  * Transfers of 70 to accounts in a shop's database. Each has an account of its own, and pauses at another call between
@@ -50,6 +52,7 @@ final class PausedTransfers implements AutoCloseable {
     private record Transfer(String gid, int account, Protocol protocol, Future<Optional<Boolean>> answer) {}
 
     private final TestShop north;
+    private final List<Protocol> protocols;
     private final TestShop south = new TestShop(TestShop.Kind.H2);
     private final PausingSource pausing = new PausingSource();
     private final ExecutorService threads = Executors.newCachedThreadPool();
@@ -57,7 +60,13 @@ final class PausedTransfers implements AutoCloseable {
     private final TwoPhase coordinator;
 
     PausedTransfers(TestShop north) {
+        this(north, false);
+    }
+
+    /** @param hasLog whether the log is in the shop's database too. Only transfers with a last resource run then */
+    PausedTransfers(TestShop north, boolean hasLog) {
         this.north = north;
+        this.protocols = hasLog ? List.of(Protocol.TWO_PHASE) : List.of(Protocol.values());
         String rows =
                 IntStream.range(0, ACCOUNTS).mapToObj(id -> "(" + id + ", 100)").collect(joining(", "));
         for (TestShop shop : List.of(north, south)) {
@@ -76,8 +85,11 @@ final class PausedTransfers implements AutoCloseable {
                         inquiry -> opened.thenCompose(log -> log.inquiries().ask(inquiry)))
                 .askEvery(SwitchoverCases.OFTEN)
                 .endsAlone(Duration.ofHours(1)));
-        coordinator = south.open(south.builder(database, true)
-                .home("home")
+        TwoPhaseCoordinator.Builder builder = south.builder(database, !hasLog);
+        if (hasLog) {
+            builder.log(SqlTxnLog.using((DataSource) north.source())).lease(TIMEOUT);
+        }
+        coordinator = south.open(builder.home("home")
                 .database(XaDatabase.of("south", south.source()).withMaxConnections(ACCOUNTS))
                 .participant("remote", participant)
                 .scanEvery(SwitchoverCases.OFTEN));
@@ -101,7 +113,7 @@ final class PausedTransfers implements AutoCloseable {
 
     /** Pauses the transfers, runs the switchover, and checks that each transfer is whole or absent on the new primary. */
     void assertWholeAfter(Runnable switchover) throws Exception {
-        for (Protocol protocol : Protocol.values()) {
+        for (Protocol protocol : protocols) {
             int call = 1;
             while (pauses(protocol, call, Fate.LATE_CALL)) {
                 assertThat(pauses(protocol, call, Fate.LATE_CALL_AND_LOST_ANSWER))

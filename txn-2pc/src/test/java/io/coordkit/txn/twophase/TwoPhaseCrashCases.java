@@ -260,7 +260,7 @@ abstract class TwoPhaseCrashCases extends CrashCases {
 
         private XADataSource source(int number) {
             String url = number == 0 ? logDatabase.firstUrl() : databases().url(number);
-            return XaSources.of(lastResourceOnMySql ? url + "&allowMultiQueries=true" : url);
+            return XaSources.of(url);
         }
 
         /** How many branches are in the coordinator's own databases. */
@@ -278,7 +278,6 @@ abstract class TwoPhaseCrashCases extends CrashCases {
                     .home(gid)
                     .name(name)
                     .lease(lease())
-                    .lastResourceOnMySql(lastResourceOnMySql)
                     .callTimeout(Duration.ofSeconds(15))
                     .scanEvery(Duration.ofMillis(100))
                     .participant("unwilling", unwilling);

@@ -105,6 +105,33 @@ public final class XaSession extends LimitedStatements implements AutoCloseable 
         void run() throws XAException, SQLException;
     }
 
+    /** A call of the driver that has a result. */
+    @FunctionalInterface
+    public interface XaCall<T> {
+        T run() throws XAException, SQLException;
+    }
+
+    /**
+     * Makes an XA call that {@link #unlessAbandoned} can end. There is no statement to cancel, so the connection is closed
+     * if the call does not return within a further second.
+     */
+    public <T> T watched(XaCall<T> call) throws XAException, SQLException {
+        try {
+            return run(null, () -> {
+                try {
+                    return call.run();
+                } catch (XAException e) {
+                    throw new SQLException(e);
+                }
+            });
+        } catch (SQLException e) {
+            if (e.getCause() instanceof XAException answer) {
+                throw answer;
+            }
+            throw e;
+        }
+    }
+
     /** Makes calls that wait at most this long for each answer. If they fail, close the connection. */
     public void within(Duration limit, Calls calls) throws XAException, SQLException {
         connection().setNetworkTimeout(Runnable::run, (int) Math.min(answerMillis, limit.toMillis() + 1));

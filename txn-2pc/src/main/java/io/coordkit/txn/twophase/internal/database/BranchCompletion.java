@@ -82,7 +82,7 @@ final class BranchCompletion {
             }
             open.release(branch);
             return new BranchReply.Done();
-        } catch (XaBranch.BusyException e) {
+        } catch (BranchLock.BusyException e) {
             throw XaErrors.unanswered(database, commit ? "commit" : "rollback", xid, e);
         } catch (XAException e) {
             if (XaErrors.isAsDecided(e, commit)) {

@@ -52,17 +52,18 @@ final class BranchPreparation {
                     "the connection to database '" + database + "' was lost before the prepare");
         }
         try {
-            if (branch.prepare() == XaBranch.Vote.READ_ONLY) {
+            branch.prepare();
+            if (branch.state() == BranchState.READ_ONLY) {
                 readOnly.add(xid);
                 open.release(branch);
                 return new BranchReply.ReadOnly();
             }
             return new BranchReply.Done();
-        } catch (XaBranch.BusyException e) {
+        } catch (BranchLock.BusyException e) {
             throw XaErrors.unanswered(database, branch.nameOfVote(), xid, e);
-        } catch (BranchVote.ReadOnlyServerException e) {
+        } catch (DriverVote.ReadOnlyServerException e) {
             return refuseAsReadOnly(branch, e.isOnlyVote);
-        } catch (BranchVote.AlreadyDecidedException e) {
+        } catch (DecidingVote.AlreadyDecidedException e) {
             open.forget(branch);
             return new BranchReply.Refused(BranchReply.Code.BUSINESS, "the transaction is already decided");
         } catch (XAException e) {

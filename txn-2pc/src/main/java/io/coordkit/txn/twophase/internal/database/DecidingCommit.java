@@ -7,10 +7,23 @@ import java.time.Duration;
 import javax.transaction.xa.XAException;
 
 /**
- * Commits the open branch of one connection together with the insert of its transaction's decision. Both travel in one
- * round trip, so a coordinator that freezes never keeps the log's row locked. As thread-safe as the session.
+ * Commits the open branch of one connection together with the insert of its transaction's decision. As thread-safe
+ * as the session.
  */
 interface DecidingCommit {
+    /** For a connection whose branches are always prepared. */
+    DecidingCommit NEVER = new DecidingCommit() {
+        @Override
+        public boolean isPossible(LocatedLog log, Duration timeLeftAtBegin, Duration timeLeft) {
+            return false;
+        }
+
+        @Override
+        public Result run(BranchXid xid, RowUpdate insert, VotePlan plan) {
+            return Result.REJECTED;
+        }
+    };
+
     enum Result {
         COMMITTED,
 
@@ -28,15 +41,15 @@ interface DecidingCommit {
      */
     boolean isPossible(LocatedLog log, Duration timeLeftAtBegin, Duration timeLeft);
 
-    /** Lets the branch stay open while the others vote. Either {@link #run} or {@link #withdraw} must follow. */
+    /** Call this before each branch begins. */
+    default void beforeBranch(Duration timeLeft) throws SQLException {}
+
+    /** Lets the branch stay open while the others vote. Either {@link #run} or a rollback must follow. */
     default void hold(Duration timeLeft) throws XAException, SQLException {}
 
     /** After a failure, close the connection: only the log knows the result. */
-    Result run(BranchXid xid, RowUpdate insert, Duration timeLeft) throws XAException;
+    Result run(BranchXid xid, RowUpdate insert, VotePlan plan) throws XAException, SQLException;
 
-    /** Call this before the rollback of a branch that was {@linkplain #hold held}. */
-    default void withdraw(BranchXid xid) {}
-
-    /** Undoes what {@link #hold} has changed in the session. Call this after each branch has ended. */
-    default void reset() throws SQLException {}
+    /** Call this after each branch has ended. */
+    default void afterBranch() throws SQLException {}
 }

@@ -68,9 +68,7 @@ final class H2Xa implements XaDialect {
                 "",
                 "",
                 null,
-                false,
-                null,
-                null);
+                false, DecidingCommit.NEVER, null);
     }
 
     /** False, because closing a connection waits until its statement has ended. */

@@ -14,13 +14,10 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
 import org.jspecify.annotations.Nullable;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Handles XA on MySQL and MariaDB.
@@ -38,7 +35,6 @@ import org.slf4j.LoggerFactory;
  * since.
  */
 final class MySqlXa implements XaDialect {
-    private static final Logger log = LoggerFactory.getLogger(MySqlXa.class);
     private static final String SCHEMA = "IF(@@lower_case_table_names = 0, SCHEMA(), LOWER(SCHEMA()))";
 
     private static final String LOCK_PREFIX = "ck2p ";
@@ -48,13 +44,11 @@ final class MySqlXa implements XaDialect {
             Pattern.compile("^(SET(?! STATEMENT)|USE|PREPARE|CREATE .*TEMPORARY)\\b|:=|\\bINTO ?@"),
             "@");
 
-    private final String name;
     private final Duration idleTimeout;
     private final boolean isMariaDb;
-    private final AtomicBoolean hasWarned = new AtomicBoolean();
+    
 
     private MySqlXa(XaDatabase database, boolean isMariaDb) {
-        this.name = database.name();
         this.idleTimeout = database.idleTimeout();
         this.isMariaDb = isMariaDb;
     }
@@ -100,11 +94,16 @@ final class MySqlXa implements XaDialect {
     public PooledXa open(XaSession session, CoordinatorOptions options) throws SQLException {
         String token = UUID.randomUUID().toString();
         String flags = ReadOnlyFlags.expression(isMariaDb);
-        session.execute(MySqlVotes.closeIfIdle(idleTimeout));
+        WaitTimeout waitTimeout = WaitTimeout.set(session, idleTimeout);
         Opened opened = session.one(
-                row -> new Opened(row.getLong(1), quoted(row.getString(2)), new ReadOnlyFlags(flags, row.getString(3))),
-                "SELECT CONNECTION_ID(), CURRENT_ROLE(), " + flags + ", GET_LOCK(CONCAT('" + LOCK_PREFIX
-                        + "', CONNECTION_ID()), 0), GET_LOCK(?, 0)",
+                row -> new Opened(
+                        row.getLong(1),
+                        quoted(row.getString(2)),
+                        new ReadOnlyFlags(flags, row.getString(3)),
+                        new LogProximity(String.valueOf(row.getString(4)), LOCK_PREFIX + token),
+                        row.getString(5)),
+                "SELECT CONNECTION_ID(), CURRENT_ROLE(), " + flags + ", CAST(SCHEMA() AS CHAR(64)), VERSION(),"
+                        + " GET_LOCK(CONCAT('" + LOCK_PREFIX + "', CONNECTION_ID()), 0), GET_LOCK(?, 0)",
                 LOCK_PREFIX + token);
         return new PooledXa(
                 this,
@@ -116,22 +115,13 @@ final class MySqlXa implements XaDialect {
                 "SET ROLE " + opened.role(),
                 null,
                 false,
-                options.lastResourceOnMySql()
-                        ? new MySqlVotes(session, opened.flags(), LOCK_PREFIX + token, idleTimeout, this::warnOnce)
-                        : null,
+                options.lastResourceOnMySql() && XaSuitability.isMySqlWithCrashSafeXa(opened.version())
+                        ? new MySqlDecidingCommit(session, opened.proximity(), waitTimeout)
+                        : DecidingCommit.NEVER,
                 opened.flags());
     }
 
-    private record Opened(long number, String role, ReadOnlyFlags flags) {}
-
-    private void warnOnce(String obstacle) {
-        if (!hasWarned.getAndSet(true)) {
-            log.warn(
-                    "Despite last-resource-on-mysql, branches in database '{}' are prepared as usual, because {}",
-                    name,
-                    obstacle);
-        }
-    }
+    private record Opened(long number, String role, ReadOnlyFlags flags, LogProximity proximity, String version) {}
 
     /** MySQL reports roles in the form that a statement needs. MariaDB reports a plain name, or null. */
     private String quoted(@Nullable String role) {

@@ -182,7 +182,7 @@ final class OpenBranches {
     void discard(XaBranch branch) {
         if (open.remove(Key.of(branch), branch)) {
             branch.revoke();
-            if (branch.isUnprepared()) {
+            if (branch.state().isUnprepared()) {
                 endOnServer(branch);
             }
             pool.discard(branch.connection());

@@ -22,7 +22,6 @@ import org.jspecify.annotations.Nullable;
  * @param checkedPrepare null if the check of a branch needs a round trip of its own
  * @param beginsLazily whether a branch that may write begins with its first statement, see {@link
  *     CoordinatorOptions#lazyBegin}
- * @param decidingCommit null if no branch on this connection can commit together with its transaction's decision
  * @param flags null unless the server is MySQL or MariaDB
  */
 record PooledXa(
@@ -35,7 +34,7 @@ record PooledXa(
         String ownRole,
         @Nullable CheckedPrepare checkedPrepare,
         boolean beginsLazily,
-        @Nullable DecidingCommit decidingCommit,
+        DecidingCommit decidingCommit,
         @Nullable ReadOnlyFlags flags)
         implements XaPool.Member {
     /** Does {@link XaDialect#requireCommittable}, {@link XaDialect#restoreRole} and the prepare in one round trip. */
@@ -43,12 +42,6 @@ record PooledXa(
     interface CheckedPrepare {
         /** Ends a check that takes longer than the time left, for example because it waits for a locked row. */
         void run(BranchXid xid, Duration timeLeft) throws XAException;
-    }
-
-    /** Null unless this connection to MySQL sends each vote in one round trip. */
-    @Nullable
-    MySqlVotes mySqlVotes() {
-        return decidingCommit instanceof MySqlVotes votes && votes.isUsable() ? votes : null;
     }
 
     @Override

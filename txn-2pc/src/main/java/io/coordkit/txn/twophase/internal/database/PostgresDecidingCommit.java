@@ -12,13 +12,13 @@ import java.sql.SQLException;
 import java.sql.SQLTimeoutException;
 import java.time.Duration;
 import java.util.List;
-import java.util.Optional;
 import javax.transaction.xa.XAException;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The last-resource commit of one connection to PostgreSQL.
+ * The last-resource commit of one connection to PostgreSQL. The insert and the commit travel in one round trip, so a
+ * coordinator that freezes never keeps the log's row locked.
  *
  * <p>A savepoint precedes the insert. If the server rejects the insert for any reason, the branch returns to that
  * savepoint, and can still be prepared. So this class never aborts a transaction that two phases would commit. As
@@ -63,16 +63,15 @@ final class PostgresDecidingCommit implements DecidingCommit {
     }
 
     /**
-     * Examines a new, direct connection. Empty if it cannot write to any log.
+     * Examines a new, direct connection. Returns {@link #NEVER} if it cannot write to any log.
      *
      * @param check the statements of the connection's {@link PooledXa#checkedPrepare}; empty if it has none
      */
-    static Optional<PostgresDecidingCommit> of(
+    static DecidingCommit of(
             XaSession session, PostgresXaResource xa, Duration idleTimeout, String check) throws SQLException {
         List<LogLocation> logs = keepsSavepointAfterFailure(session) ? writableLogs(session) : List.of();
         return logs.isEmpty()
-                ? Optional.empty()
-                : Optional.of(new PostgresDecidingCommit(session, xa, logs, idleTimeout, check));
+                ? NEVER : new PostgresDecidingCommit(session, xa, logs, idleTimeout, check);
     }
 
     /** With {@code autosave}, the driver returns to an earlier savepoint. In simple mode, it sends the commit anyway. */
@@ -107,7 +106,11 @@ final class PostgresDecidingCommit implements DecidingCommit {
 
     /** The branch's check precedes the insert. */
     @Override
-    public Result run(BranchXid xid, RowUpdate insert, Duration timeLeft) throws XAException {
+    public Result run(BranchXid xid, RowUpdate insert, VotePlan plan) throws XAException, SQLException {
+        return plan.inTime(session, plan.isVoter(), () -> run(insert, plan.timeLeft().get()));
+    }
+
+    private Result run(RowUpdate insert, Duration timeLeft) throws XAException {
         try {
             if (session.limitedTo(timeLeft, () -> commitWith(insert))) {
                 xa.ended();

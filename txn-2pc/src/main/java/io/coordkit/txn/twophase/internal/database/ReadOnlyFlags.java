@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
 final class ReadOnlyFlags {
     private static final Pattern ALL_CLEAR = Pattern.compile("(0|OFF| )+");
 
-    private final String expression;
+    private final String query;
     private volatile String seen;
 
     /**
@@ -23,7 +23,7 @@ final class ReadOnlyFlags {
      * @param seen its value when the connection was opened
      */
     ReadOnlyFlags(String expression, String seen) {
-        this.expression = expression;
+        this.query = "SELECT " + expression;
         this.seen = seen;
     }
 
@@ -41,22 +41,13 @@ final class ReadOnlyFlags {
 
     /** Whether a flag is set, and the flags may have changed since the branch began. Takes one round trip. */
     boolean haveTurnedReadOnly(Statements sql) throws SQLException {
-        return turnReadOnlyWith(read(sql));
-    }
-
-    /** The same, after these statements. They share that round trip. */
-    boolean haveTurnedReadOnlyAfter(String statements, Statements sql) throws SQLException {
-        return turnReadOnlyWith(sql.afterStatements(row -> row.getString(1), statements + "; SELECT " + expression));
+        String before = seen;
+        seen = read(sql);
+        return isAnySet() && !seen.equals(before);
     }
 
     private String read(Statements sql) throws SQLException {
-        return sql.one(row -> row.getString(1), "SELECT " + expression);
-    }
-
-    private boolean turnReadOnlyWith(String now) {
-        String before = seen;
-        seen = now;
-        return isAnySet() && !now.equals(before);
+        return sql.one(row -> row.getString(1), query);
     }
 
     private boolean isAnySet() {

@@ -1,9 +1,15 @@
 package io.coordkit.txn.twophase.internal.database;
 
+import static java.util.Objects.requireNonNull;
+
 import io.coordkit.internal.sql.RowUpdate;
+import io.coordkit.jdbc.internal.xa.XaSession;
+import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
+import javax.transaction.xa.XAException;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -22,11 +28,14 @@ public record VotePlan(
         @Nullable Decision decision,
         BooleanSupplier isAbandoned,
         boolean keepsLocks) {
+    /** Leaves the server time to answer the cancel that is sent at the transaction's timeout. */
+    private static final Duration AFTER_TIMEOUT = Duration.ofMillis(250);
+
     /** The decision that a branch inserts into the log. */
     public interface Decision {
         RowUpdate insert();
 
-        /** Notes that the server has rejected the insert, so that the branch has not committed. */
+        /** Notes that the insert has failed, so that the branch has not committed, and never will. */
         void rejected();
     }
 
@@ -43,5 +52,33 @@ public record VotePlan(
     public static VotePlan decideOnThisThread(
             Supplier<Duration> timeLeft, Decision decision, BooleanSupplier isAbandoned) {
         return new VotePlan(timeLeft, Thread.currentThread(), decision, isAbandoned, false);
+    }
+
+    /**
+     * Whether this thread is the voter. False on a virtual thread, whose interrupt would close the connection. The server
+     * could then finish the prepare after the rollback, and the rows would stay locked until a scan.
+     */
+    boolean isVoter() {
+        Thread thread = Thread.currentThread();
+        return thread.equals(voter) && !thread.isVirtual();
+    }
+
+    /**
+     * Makes one round trip of the vote.
+     *
+     * @param blocksCaller whether this is the caller's thread. While that is blocked in the driver, it can notice neither
+     *     its timeout nor an interrupt by itself
+     */
+    <T> T inTime(XaSession session, boolean blocksCaller, XaSession.XaCall<T> call) throws XAException, SQLException {
+        AtomicReference<T> answer = new AtomicReference<>();
+        XaSession.Calls trip = () -> answer.set(call.run());
+        if (blocksCaller) {
+            session.unlessAbandoned(
+                    Thread.currentThread()::isInterrupted,
+                    () -> session.within(timeLeft.get().plus(AFTER_TIMEOUT), trip));
+        } else {
+            session.unlessAbandoned(isAbandoned, trip);
+        }
+        return requireNonNull(answer.get());
     }
 }

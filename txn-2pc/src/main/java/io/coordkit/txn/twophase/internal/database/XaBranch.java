@@ -2,80 +2,39 @@ package io.coordkit.txn.twophase.internal.database;
 
 import static java.util.Objects.requireNonNull;
 
-import io.coordkit.internal.snapshot.SnapshotWatch;
-import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
-import io.coordkit.jdbc.internal.runner.CommitBlocker;
-import io.coordkit.jdbc.internal.runner.RestrictedConnection;
-import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.coordinator.internal.LocatedLog;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.Executor;
-import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.concurrent.locks.ReentrantLock;
 import javax.transaction.xa.XAException;
 import javax.transaction.xa.XAResource;
+import org.jspecify.annotations.Nullable;
 
 /**
- * An XA branch and the connection on which it runs, from its first statement to its end. XA calls for the branch run
- * one after the other. While the server has not answered a call, the next call waits for 1 s and then fails. So a
- * server that does not answer blocks only one thread. Thread-safe.
+ * An XA branch and the connection on which it runs, from its first statement to its end. This class moves the branch
+ * through its {@linkplain BranchState states}. A {@link Vote} makes the calls of phase one. Thread-safe.
  */
 public final class XaBranch {
-    private static final Duration MAX_WAIT = Duration.ofSeconds(1);
-
     private final PooledXa connection;
     private final BranchXid xid;
     private final Payload payload;
-    private final Duration timeLeftAtBegin;
-    private final XaDialect server;
-    private final boolean readOnly;
-    private final SessionWatch watch;
-    private final CommitBlocker blocker;
-    private final RestrictedConnection lent;
+    private final PreparedBranches prepared;
     private final MarkerRow marker;
-
-    /** Held during each XA call. */
-    private final ReentrantLock lock = new ReentrantLock();
+    private final boolean readOnly;
+    private final Duration timeLeftAtBegin;
+    private final BranchBody body;
+    private final BranchLock lock = new BranchLock();
+    private final AtomicReference<BranchState> state = new AtomicReference<>(BranchState.ACTIVE);
 
     /** Replaced once, by {@link #finishBody(VotePlan)}. */
-    private volatile BranchVote vote;
+    private volatile Vote vote;
 
-    private final AtomicReference<State> state = new AtomicReference<>(State.ACTIVE);
-
-    private enum State {
-        ACTIVE,
-
-        /** Only Coordkit can still write. */
-        BODY_FINISHED,
-
-        /** Only the vote or the transaction's outcome ends the branch. */
-        IDLE,
-
-        PREPARED,
-        ENDED,
-        /** The branch changed nothing and ended with its vote. */
-        READ_ONLY,
-        /** The branch has committed with its vote, together with the decision. */
-        DECIDED,
-        /** The connection was closed while the branch was active. */
-        ABORTED;
-
-        boolean isActive() {
-            return this == ACTIVE || this == BODY_FINISHED;
-        }
-    }
-
-    /** The answer to a prepare. */
-    enum Vote {
-        YES,
-        /** The branch changed nothing and has ended. */
-        READ_ONLY
-    }
+    /** Null unless this branch is the last resource. */
+    private volatile @Nullable DecidingVote deciding;
 
     private XaBranch(
             PooledXa connection,
@@ -87,22 +46,15 @@ public final class XaBranch {
         this.connection = connection;
         this.xid = xid;
         this.payload = xid.payload();
-        this.timeLeftAtBegin = timeLeft;
-        this.server = connection.server();
-        this.readOnly = readOnly;
+        this.prepared = prepared;
         this.marker = marker;
-        this.vote = new BranchVote(connection, xid, readOnly, prepared, null);
-        this.watch = new SessionWatch(connection.forBody(), server);
-        this.blocker = new CommitBlocker(watch.connection(), xid.gid(), inDoubt -> {});
-        this.lent = new RestrictedConnection(
-                readOnly ? watch.connection() : SnapshotWatch.onLent(watch.connection(), false), blocker);
+        this.readOnly = readOnly;
+        this.timeLeftAtBegin = timeLeft;
+        this.body = new BranchBody(connection, xid.gid(), readOnly);
+        this.vote = voteFor(null);
     }
 
-    /**
-     * Begins a branch.
-     *
-     * @param readOnly whether the branch should only read; it then ends with its vote, unless it has changed something
-     */
+    /** @param readOnly whether the branch should only read; it then ends with its vote, unless it has changed something */
     static XaBranch begin(
             PooledXa connection,
             BranchXid xid,
@@ -111,28 +63,25 @@ public final class XaBranch {
             boolean readOnly,
             Duration timeLeft)
             throws XAException, SQLException {
-        connection.session().within(timeLeft, () -> connection.server().start(connection, xid, readOnly));
+        connection.session().within(timeLeft, () -> {
+            connection.decidingCommit().beforeBranch(timeLeft);
+            connection.server().start(connection, xid, readOnly);
+        });
         return new XaBranch(connection, xid, prepared, marker, readOnly, timeLeft);
+    }
+
+    private Vote voteFor(@Nullable VotePlan plan) {
+        if (readOnly) {
+            return new ReadOnlyVote(connection, xid);
+        }
+        PooledXa.CheckedPrepare checked = connection.checkedPrepare();
+        return plan != null && checked != null
+                ? new CheckedVote(connection.session(), checked, xid, plan)
+                : new DriverVote(connection, xid, prepared, marker, plan);
     }
 
     public boolean isReadOnly() {
         return readOnly;
-    }
-
-    /**
-     * Makes the connection ready for the next branch, which may write. Returns false if that fails, or if the body has
-     * changed the session. Call this after the branch has ended.
-     */
-    boolean resetForReuse() {
-        try {
-            server.reset(connection.session(), readOnly);
-            if (connection.decidingCommit() != null) {
-                decidingCommit().reset();
-            }
-            return !watch.hasChanged();
-        } catch (SQLException | RuntimeException e) { // some drivers report a lost connection by a runtime exception
-            return false;
-        }
     }
 
     public BranchXid xid() {
@@ -150,7 +99,7 @@ public final class XaBranch {
 
     /** The connection for the transaction's body. It refuses to commit or roll back the transaction. */
     public Connection lent() {
-        return lent.connection();
+        return body.lent();
     }
 
     /** The connection for Coordkit's own rows. Use it only before the body, or after {@link #finishBody()}. */
@@ -158,50 +107,17 @@ public final class XaBranch {
         return connection.session();
     }
 
-    /**
-     * Rejects new statements of the transaction's body. Does not wait for the running one, because the connection is
-     * about to be closed.
-     */
+    /** See {@link BranchBody#revoke}. */
     void revoke() {
-        lent.revoke();
+        body.revoke();
     }
 
-    /** The server has not answered an earlier call about the branch yet. */
-    static final class BusyException extends XAException {
-        private static final long serialVersionUID = 1L;
-
-        BusyException() {
-            super("it has not answered an earlier call about the branch yet");
-            errorCode = XAException.XAER_RMFAIL;
-        }
-    }
-
-    private void acquire() throws BusyException {
-        try {
-            if (!lock.tryLock(MAX_WAIT.toNanos(), TimeUnit.NANOSECONDS)) {
-                throw new BusyException();
-            }
-        } catch (InterruptedException e) {
-            Thread.currentThread().interrupt();
-            throw new BusyException();
-        }
-    }
-
-    /** Whether an XA call is running. */
-    boolean isBusy() {
-        return lock.isLocked();
-    }
-
-    /**
-     * Runs an XA call. Turns other exceptions into an {@link XAException}, because some drivers report a lost
-     * connection by a runtime exception. The caller must hold the lock.
-     */
-    private static void guarded(XaSession.Calls step) throws XAException {
-        try {
-            step.run();
-        } catch (SQLException | RuntimeException e) {
-            throw XaErrors.failure(XAException.XAER_RMFAIL, String.valueOf(e), e);
-        }
+    /** Whether the branch can commit together with a decision in that log. Waits for a running statement of the body. */
+    public boolean canDecideIn(LocatedLog log, Duration timeLeft) {
+        body.takeBack();
+        return !readOnly
+                && !body.hasChangedSession() // for example, a temporary table must still abort the transaction
+                && connection.decidingCommit().isPossible(log, timeLeftAtBegin, timeLeft);
     }
 
     /**
@@ -219,130 +135,104 @@ public final class XaBranch {
      * trip. The XA end is left to it too, because the votes of all branches run at the same time.
      */
     public void finishBody(VotePlan plan) throws XAException {
-        BranchVote planned = new BranchVote(connection, xid, readOnly, vote.prepared(), plan);
+        Vote planned = voteFor(plan);
         finish(planned.includesCheck());
-        if (planned.decides()) {
-            guarded(() -> decidingCommit().hold(plan.timeLeft().get()));
-            leaveActive(State.IDLE); // it stays open until its vote
+        VotePlan.Decision decision = plan.decision();
+        if (decision != null) {
+            lock.run(() -> connection.decidingCommit().hold(plan.timeLeft().get()));
+            leaveActive(BranchState.HELD);
+            deciding = new DecidingVote(connection.decidingCommit(), xid, plan, decision);
         }
         vote = planned;
     }
 
     private void finish(boolean voteChecks) throws XAException {
-        lent.takeBack();
-        acquire();
-        try {
+        body.takeBack();
+        lock.run(() -> {
             requireConnection();
-            if (state.get() != State.ACTIVE) {
-                return;
+            if (state() == BranchState.ACTIVE) {
+                body.finish(voteChecks);
+                leaveActive(BranchState.BODY_FINISHED);
             }
-            if (voteChecks && !blocker.hasSeenFailure()) { // after a failed statement, our error must name that failure
-                requireCommittable(() -> {});
-            } else {
-                requireCommittable(() -> server.requireCommittable(connection));
-                guarded(() -> server.restoreRole(connection, watch.hasChanged()));
-            }
-            leaveActive(State.BODY_FINISHED);
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
     /** Ends all writes of the branch (XA end), also those of Coordkit. See {@link #finishBody()}. */
     public void end() throws XAException {
         finishBody();
-        acquire();
-        try {
+        lock.run(() -> {
             requireConnection();
             if (isActive()) {
-                if (vote.needsMarker()) {
-                    writeMarker();
-                }
-                if (!vote.includesEnd()) {
-                    guarded(() -> connection.xa().end(xid, XAResource.TMSUCCESS));
-                }
-                leaveActive(State.IDLE);
+                vote.end();
+                leaveActive(BranchState.IDLE);
             }
-        } finally {
-            lock.unlock();
-        }
+        });
     }
 
-    private void writeMarker() throws XAException {
-        try {
-            marker.write(connection.session());
-        } catch (SQLException | RuntimeException e) { // drivers throw both
-            throw rolledBack(
-                    "it could not write the marker row that keeps its locks. Look for a dump that locks tables. If the"
-                            + " branch needs no locks, call readOnly(...) on the transaction. Cause: "
-                            + SqlFailureKind.reason(e),
-                    e);
-        }
-    }
-
-    /** Whether the branch can commit together with a decision in that log. Waits for a running statement of the body. */
-    public boolean canDecideIn(LocatedLog log, Duration timeLeft) {
-        lent.takeBack();
-        return connection.decidingCommit() != null
-                && !readOnly
-                && !watch.hasChanged() // for example, a temporary table must still abort the transaction
-                && decidingCommit().isPossible(log, timeLeftAtBegin, timeLeft);
-    }
-
-    private DecidingCommit decidingCommit() {
-        return requireNonNull(connection.decidingCommit());
-    }
-
-    /** Whether the server has confirmed the commit with the decision. */
-    public boolean hasDecided() {
-        return state.get() == State.DECIDED;
+    /** Whether this thread may call {@link #prepare} itself; see {@link VotePlan#voter}. */
+    boolean votesOnThisThread() {
+        DecidingVote last = deciding;
+        return last == null ? vote.isForThisThread() : last.plan().isVoter();
     }
 
     /** Names {@link #prepare} in messages. */
     String nameOfVote() {
-        return vote.decides() ? "last-resource commit" : "prepare";
+        return deciding == null ? "prepare" : "last-resource commit";
     }
 
-    /** See {@link BranchVote#isForThisThread}. */
-    boolean votesOnThisThread() {
-        return vote.isForThisThread();
-    }
-
-    public Vote prepare() throws XAException {
-        acquire();
-        try {
-            if (state.get() == State.ENDED) {
+    /** Votes yes, or throws. A second call changes nothing. */
+    public void prepare() throws XAException {
+        lock.run(() -> {
+            if (state() == BranchState.ENDED) {
                 throw new XAException(XAException.XA_RBROLLBACK);
             }
-            if (state.get() != State.PREPARED && !isOver()) {
-                end();
-                guarded(() -> state.set(
-                        switch (vote.cast()) {
-                            case PREPARED -> State.PREPARED;
-                            case READ_ONLY -> State.READ_ONLY;
-                            case DECIDED -> State.DECIDED;
-                        }));
+            if (state() == BranchState.DECIDING) { // the first call has failed
+                throw new XAException(XAException.XAER_RMFAIL);
             }
-            return state.get() == State.READ_ONLY ? Vote.READ_ONLY : Vote.YES;
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private boolean isOver() {
-        return state.get() == State.ENDED || state.get() == State.READ_ONLY || hasDecided();
+            if (state.compareAndSet(BranchState.HELD, BranchState.DECIDING)) {
+                state.set(requireNonNull(deciding).cast() ? BranchState.DECIDED : BranchState.BODY_FINISHED);
+            }
+            if (!isPrepared() && !state().isOver()) {
+                end();
+                state.set(vote.cast());
+            }
+        });
     }
 
     void commit() throws XAException {
-        acquire();
-        try {
-            if (!isOver()) {
-                guarded(() -> connection.xa().commit(xid, false));
-                state.set(State.ENDED);
+        lock.run(() -> {
+            if (!state().isOver()) {
+                connection.xa().commit(xid, false);
+                state.set(BranchState.ENDED);
             }
-        } finally {
-            lock.unlock();
-        }
+        });
+    }
+
+    /** Commits without a prepare. Use this only for a transaction that has no other branches. */
+    void commitOnePhase() throws XAException {
+        lock.run(() -> {
+            end();
+            connection.xa().commit(xid, true);
+            state.set(BranchState.ENDED);
+        });
+    }
+
+    void rollback() throws XAException {
+        body.takeBack();
+        lock.run(() -> {
+            requireConnection();
+            BranchState before = state();
+            if (before.isOver()) {
+                return;
+            }
+            if (before.needsXaEnd()) {
+                connection.xa().end(xid, XAResource.TMFAIL);
+            }
+            connection.xa().rollback(xid);
+            if (!state.compareAndSet(before, BranchState.ENDED)) { // the connection is being closed
+                throw new XAException(XAException.XA_RBTIMEOUT);
+            }
+        });
     }
 
     /**
@@ -350,81 +240,10 @@ public final class XaBranch {
      * heuristic outcome). The database lists the branch until this call.
      */
     void forget() throws XAException {
-        acquire();
-        try {
-            state.set(State.ENDED);
-            guarded(() -> connection.xa().forget(xid));
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** Commits without a prepare. Use this only for a transaction that has no other branches. */
-    void commitOnePhase() throws XAException {
-        acquire();
-        try {
-            end();
-            guarded(() -> connection.xa().commit(xid, true));
-            state.set(State.ENDED);
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    void rollback() throws XAException {
-        lent.takeBack();
-        acquire();
-        try {
-            requireConnection();
-            if (isActive()) {
-                guarded(() -> connection.xa().end(xid, XAResource.TMFAIL));
-                guarded(() -> connection.xa().rollback(xid));
-                leaveActive(State.ENDED);
-            } else if (!isOver()) {
-                if (vote.decides() && !isPrepared()) {
-                    guarded(() -> decidingCommit().withdraw(xid));
-                }
-                guarded(() -> connection.xa().rollback(xid));
-                state.set(State.ENDED);
-            }
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** Competes with {@link #abort}. So a connection that is being closed is neither prepared nor reused. */
-    private void leaveActive(State next) throws XAException {
-        if (!moveIfActive(next)) {
-            throw new XAException(XAException.XA_RBTIMEOUT);
-        }
-    }
-
-    private boolean moveIfActive(State next) {
-        return state.getAndUpdate(now -> now.isActive() ? next : now).isActive();
-    }
-
-    private void requireConnection() throws XAException {
-        if (state.get() == State.ABORTED) {
-            throw new XAException(XAException.XA_RBTIMEOUT);
-        }
-    }
-
-    /**
-     * Checks that the branch still contains everything that the body has written. After a deadlock, H2 has rolled back
-     * the earlier writes, and would prepare only the later ones. After any failed statement, PostgreSQL would roll back
-     * the branch when it is told to prepare or commit it, and report success.
-     */
-    private void requireCommittable(CommitBlocker.Check check) throws XAException {
-        try {
-            blocker.requireCommittable(check);
-        } catch (SQLException e) {
-            throw rolledBack(String.valueOf(e.getMessage()), e);
-        }
-    }
-
-    private static XAException rolledBack(String message, Exception cause) {
-        return XaErrors.failure(
-                XaErrors.isConflict(cause) ? XAException.XA_RBDEADLOCK : XAException.XA_RBROLLBACK, message, cause);
+        lock.run(() -> {
+            state.set(BranchState.ENDED);
+            connection.xa().forget(xid);
+        });
     }
 
     /**
@@ -434,7 +253,7 @@ public final class XaBranch {
      * @return whether the connection is being closed
      */
     public boolean abort(Executor threads) {
-        if (!moveIfActive(State.ABORTED)) {
+        if (!moveIfActive(BranchState.ABORTED)) {
             return false;
         }
         revoke();
@@ -442,37 +261,62 @@ public final class XaBranch {
         return true;
     }
 
+    /**
+     * Makes the connection ready for the next branch, which may write. Returns false if that fails, or if the body has
+     * changed the session. Call this after the branch has ended.
+     */
+    boolean resetForReuse() {
+        try {
+            connection.server().reset(connection.session(), readOnly);
+            connection.decidingCommit().afterBranch();
+            return !body.hasChangedSession();
+        } catch (SQLException | RuntimeException e) { // some drivers report a lost connection by a runtime exception
+            return false;
+        }
+    }
+
+    /** Competes with {@link #abort}. So a connection that is being closed is neither prepared nor reused. */
+    private void leaveActive(BranchState next) throws XAException {
+        if (!moveIfActive(next)) {
+            throw new XAException(XAException.XA_RBTIMEOUT);
+        }
+    }
+
+    private boolean moveIfActive(BranchState next) {
+        return state.getAndUpdate(now -> now.isActive() ? next : now).isActive();
+    }
+
+    private void requireConnection() throws XAException {
+        if (state() == BranchState.ABORTED) {
+            throw new XAException(XAException.XA_RBTIMEOUT);
+        }
+    }
+
+    BranchState state() {
+        return requireNonNull(state.get());
+    }
+
     /** Whether {@link #abort} would close the connection. */
     public boolean isActive() {
-        return requireNonNull(state.get()).isActive();
+        return state().isActive();
     }
 
     public boolean isPrepared() {
-        return state.get() == State.PREPARED;
+        return state() == BranchState.PREPARED;
     }
 
-    /**
-     * Whether the branch is begun and not prepared yet. The server then rolls it back as soon as it notices that the
-     * connection is closed.
-     */
-    boolean isUnprepared() {
-        return isActive() || state.get() == State.IDLE;
+    /** Whether the server has confirmed the commit with the decision. */
+    public boolean hasDecided() {
+        return state() == BranchState.DECIDED;
     }
 
-    /**
-     * Whether the branch may be prepared. If an XA call is running, waits for it. Returns true if that takes longer
-     * than 1 s.
-     */
+    /** Whether an XA call is running. */
+    boolean isBusy() {
+        return lock.isBusy();
+    }
+
+    /** If an XA call is running, waits for it. Also returns true if that takes longer than 1 s. */
     boolean mayBePrepared() {
-        try {
-            acquire();
-        } catch (BusyException e) {
-            return true;
-        }
-        try {
-            return state.get() == State.PREPARED;
-        } finally {
-            lock.unlock();
-        }
+        return !lock.awaitFree() || isPrepared();
     }
 }

@@ -24,6 +24,11 @@ public final class XaErrors {
         return failure;
     }
 
+    /** The failure of a branch that can only be rolled back. */
+    static XAException rolledBack(String message, Exception cause) {
+        return failure(isConflict(cause) ? XAException.XA_RBDEADLOCK : XAException.XA_RBROLLBACK, message, cause);
+    }
+
     /** Whether the database has rolled the branch back. */
     static boolean isRollback(XAException e) {
         return e.errorCode >= XAException.XA_RBBASE && e.errorCode <= XAException.XA_RBEND;

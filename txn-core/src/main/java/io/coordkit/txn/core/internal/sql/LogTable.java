@@ -70,7 +70,7 @@ public final class LogTable {
         insertForCaller = "INSERT" + into() + unlessLate(dialect.nowMillisAfterWork()) + dialect.unlessDuplicate();
         insertInBranch = dialect.identityExpression()
                 .map(identity -> insertAfterWork + " AND ? = " + identity)
-                .orElse(insertInto() + " VALUES (" + row(nowIfInTime()) + ")");
+                .orElse("INSERT" + into() + " SELECT " + row(now) + " FROM DUAL WHERE ? > " + now);
     }
 
     /** {@code VALUES} can have no condition. So after the deadline, this query returns two rows, which is an error. */
@@ -229,17 +229,12 @@ public final class LogTable {
         }
     }
 
-    /**
-     * Returns the insert of a commit by a branch. On PostgreSQL, it writes no row after the deadline, or in another
-     * database. On MySQL, it fails after the deadline, because only an error stops the commit that follows.
-     */
+    /** Returns the insert of a commit by a branch. It writes no row after the deadline, or on PostgreSQL in another database. */
     public RowUpdate insertInBranch(TxnRecord commit, TxnFacts facts, LogLocation location) {
         List<@Nullable Object> arguments = values(commit, facts);
-        long deadline = commit.deadline().toEpochMilli();
+        arguments.add(commit.deadline().toEpochMilli());
         if (dialect.identityExpression().isPresent()) {
-            arguments.addAll(List.of(deadline, location.database()));
-        } else {
-            arguments.add(0, deadline);
+            arguments.add(location.database());
         }
         return new RowUpdate(insertInBranch, arguments);
     }
