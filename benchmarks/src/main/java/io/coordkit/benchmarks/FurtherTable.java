@@ -8,20 +8,9 @@ import java.util.List;
 /** The rows that only the manual's page has: the options for MySQL, and the extras. */
 final class FurtherTable {
     private static final String TCC = "Local TCC on MySQL, 16 threads";
-    private static final String LAST_RESOURCE = "Two-phase commit on MySQL, 16 threads, `last-resource-on-mysql=true`";
     private static final String DEFAULT_POOL = "Coordkit on a default pool";
 
     static final List<Row> ROWS = List.of(
-            new Row(
-                    "LastResource.Narayana",
-                    LAST_RESOURCE,
-                    "Narayana",
-                    twice(TwoPhaseTable::lastResourceBesideNarayana, 30)),
-            new Row(
-                    "LastResource.Default",
-                    LAST_RESOURCE,
-                    "Coordkit's default",
-                    twice(TwoPhaseTable::lastResourceBesideDefault, 20)),
             new Row("Tcc.Jdbc", TCC, "minimal JDBC", twice(LocalTccTable::besideMinimal, 25)),
             new Row(
                     "Tcc.SessionState",

@@ -21,61 +21,41 @@ import javax.sql.XADataSource;
  */
 final class TwoPhaseTable {
     private static final int THREADS = 16;
-    private static final String MULTI_QUERIES = "&allowMultiQueries=true";
 
     private TwoPhaseTable() {}
 
     static Comparison besideNarayana(Database database, Network network, Duration warmUp) throws Exception {
-        try (Banks banks = new Banks(database, network, "")) {
-            return banks.besideNarayana(banks.coordkit(false), warmUp);
+        try (Banks banks = new Banks(database, network)) {
+            return banks.besideNarayana(banks.coordkit(), warmUp);
         }
     }
 
-    /** Both sides get the driver's option that this needs. */
-    static Comparison lastResourceBesideNarayana(Network network, Duration warmUp) throws Exception {
-        try (Banks banks = new Banks(Database.MYSQL, network, MULTI_QUERIES)) {
-            return banks.besideNarayana(banks.coordkit(true), warmUp);
-        }
-    }
-
-    static Comparison lastResourceBesideDefault(Network network, Duration warmUp) throws Exception {
-        try (Banks banks = new Banks(Database.MYSQL, network, MULTI_QUERIES)) {
-            Comparison result = Comparison.ofRates(THREADS, banks.coordkit(true), banks.coordkit(false), warmUp);
-            TwoPhaseTransfer.checkBalances(banks.urls, banks.transfers.get());
-            return result;
-        }
-    }
-
-    /** Two servers with accounts, and the instances of Coordkit that use them. */
+    /** Two servers with accounts, and the instance of Coordkit that uses them. */
     private static final class Banks implements AutoCloseable {
         private final Deque<Runnable> closing = new ArrayDeque<>();
         private final AtomicLong transfers = new AtomicLong();
         private final List<String> urls = new ArrayList<>();
         private final Map<String, XADataSource> sources;
 
-        /** @param options are appended to the URLs of the branches */
-        Banks(Database database, Network network, String options) throws Exception {
+        Banks(Database database, Network network) throws Exception {
             try {
                 for (int i = 0; i < 2; i++) {
                     SqlServer server = database.start();
                     closing.push(server::close);
                     urls.add(network.createDatabase(server, "bank"));
                 }
-                sources = TwoPhaseTransfer.createAccounts(
-                        urls.stream().map(url -> url + options).toList());
+                sources = TwoPhaseTransfer.createAccounts(urls);
             } catch (Exception e) {
                 close();
                 throw e;
             }
         }
 
-        Workers coordkit(boolean lastResourceOnMySql) {
+        Workers coordkit() {
             HikariDataSource pool = new HikariDataSource();
             closing.push(pool::close);
             pool.setJdbcUrl(urls.get(0));
-            CoordkitSetup setup = Coordkit.on(pool)
-                    .name("bank")
-                    .set("coordkit.two-phase.last-resource-on-mysql", String.valueOf(lastResourceOnMySql));
+            CoordkitSetup setup = Coordkit.on(pool).name("bank");
             sources.forEach(setup::xaDatabase);
             Coordkit kit = setup.open();
             closing.push(kit::close);

@@ -120,6 +120,8 @@ public interface TwoPhase extends TxnService {
          * Does the same as {@link #run(TwoPhaseBody)}, and commits the caller's writes in one more database: the one
          * that contains the coordinator's log. When all branches have prepared, {@code work} runs in that database. A
          * single database transaction commits the writes and the decision. So both become durable, or neither.
+         * Branches on MySQL and MariaDB are the exception: they prepare after the work, which is rolled back if one of
+         * them fails.
          *
          * <p>The log's database is called the last resource. It needs no XA and does not vote. If the transaction has
          * no other branches, it is committed there in one phase.
@@ -128,9 +130,9 @@ public interface TwoPhase extends TxnService {
          * exception is thrown as the cause of a {@link TxnException}.
          *
          * <p>The work usually runs on the caller's thread; see {@link LocalWork} for the other cases. If the database
-         * rolls the work back because of another transaction, the work runs again. It does not run if a branch did not
-         * prepare, or if the gid was decided before. The work must not need rows that the body has written, because
-         * those rows are locked.
+         * rolls the work back because of another transaction, the work runs again. It does not run if a branch has voted
+         * no, or if the gid was decided before. The work must not need rows that the body has written, because those
+         * rows are locked.
          *
          * @throws IllegalStateException if the coordinator's log is not in a database. Also if this method is called
          *     inside the body of another transaction, because that outer transaction is decided later

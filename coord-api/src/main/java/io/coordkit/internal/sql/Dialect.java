@@ -238,8 +238,11 @@ public interface Dialect {
     /** The end of a locking query that skips locked rows. Empty if the database cannot do that. */
     String skipLocked();
 
-    /** The keyword of an insert that waits at most 1 s for a locked table, on databases whose backups lock tables. */
-    String insertUnlessTableLocked();
+    /**
+     * Returns the first word of a statement, such as {@code INSERT}, so that the statement fails if another session locks
+     * the whole table for longer than this. Counts whole seconds, and at least one. Only for servers whose dumps lock tables.
+     */
+    String waitingForTable(String verb, Duration limit);
 
     /** Follows an insert if a duplicate key would end its transaction. The insert then writes no row instead. */
     String unlessDuplicate();

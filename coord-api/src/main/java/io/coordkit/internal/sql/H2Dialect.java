@@ -263,8 +263,8 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
-    public String insertUnlessTableLocked() {
-        return "INSERT";
+    public String waitingForTable(String verb, Duration limit) {
+        return verb;
     }
 
     @Override

@@ -397,10 +397,10 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
-    public String insertUnlessTableLocked() {
-        return this == MARIADB
-                ? onMariaDbWith("lock_wait_timeout=1", "INSERT")
-                : "INSERT /*+ SET_VAR(lock_wait_timeout=1) */";
+    public String waitingForTable(String verb, Duration limit) {
+        String setting =
+                "lock_wait_timeout=" + Math.max(1, limit.plusMillis(999).toSeconds());
+        return this == MARIADB ? onMariaDbWith(setting, verb) : verb + " /*+ SET_VAR(" + setting + ") */";
     }
 
     @Override

@@ -387,13 +387,13 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
-    public String insertUnlessTableLocked() {
-        return "INSERT";
+    public String unlessDuplicate() {
+        return " ON CONFLICT DO NOTHING";
     }
 
     @Override
-    public String unlessDuplicate() {
-        return " ON CONFLICT DO NOTHING";
+    public String waitingForTable(String verb, Duration limit) {
+        return verb;
     }
 
     @Override

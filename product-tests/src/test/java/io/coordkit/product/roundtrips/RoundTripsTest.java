@@ -36,8 +36,8 @@ class RoundTripsTest {
                     5,
                     6,
                     UsualCalls::forOtherProcesses),
-            new Row("two-phase commit, two databases, until committed", 7, 13, UsualCalls::twoPhase),
-            new Row("the same with lazy-begin", 5, 13, UsualCalls::twoPhaseWithLazyBegin),
+            new Row("two-phase commit, two databases, until committed", 7, 19, UsualCalls::twoPhase),
+            new Row("the same with lazy-begin", 5, 19, UsualCalls::twoPhaseWithLazyBegin),
             new Row("free lock, acquire and release", 2, 2, UsualCalls::freeLock));
 
     private static final int MIN_RUNS = 3;

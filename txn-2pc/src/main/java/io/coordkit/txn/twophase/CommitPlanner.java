@@ -6,6 +6,7 @@ import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
 import io.coordkit.txn.coordinator.internal.DecisionWriter;
 import io.coordkit.txn.coordinator.internal.LocatedLog;
 import io.coordkit.txn.spi.TxnBranch;
+import io.coordkit.txn.twophase.internal.database.LateVoters;
 import io.coordkit.txn.twophase.internal.database.VotePlan;
 import io.coordkit.txn.twophase.internal.database.XaBranch;
 import io.coordkit.txn.twophase.internal.database.XaErrors;
@@ -64,23 +65,31 @@ record CommitPlanner(
     private <T> CommitPlan<T> withVotes(XaTransaction tx, @Nullable DecisionWriter<T> withWork) {
         List<TxnBranch> all = tx.endBranches();
         List<XaBranch> others = new ArrayList<>(tx.inDatabases());
-        boolean workFollows = withWork != null || all.size() > others.size();
-        VotePlan prepare = VotePlan.prepare(tx::timeLeft, keepLocks && workFollows);
-        Optional<LocatedLog> located = lastResource && withWork == null ? coordinator.logFor(all) : Optional.empty();
-        for (XaBranch branch : tx.inDatabases()) {
-            if (located.isPresent() && branch.canDecideIn(located.get(), tx.timeLeft())) {
-                others.remove(branch);
-                LastResource last = new LastResource(branch);
-                if (finish(branch, VotePlan.decideOnThisThread(tx::timeLeft, last, last::isAbandoned))) {
-                    // The caller would only wait for a single vote. With more, it must stay free to notice a refusal.
-                    VotePlan vote = all.size() == 2 ? VotePlan.prepareOnThisThread(tx::timeLeft) : prepare;
-                    others.forEach(other -> finish(other, vote));
-                    return new CommitPlan.WithLastResource<>(all, last, located.get());
+        boolean hasParticipants = all.size() > others.size();
+        VotePlan prepare = VotePlan.prepare(tx::timeLeft, keepLocks && (withWork != null || hasParticipants));
+        LateVoters late = new LateVoters(others);
+        boolean votesLate = withWork != null || (keepLocks && hasParticipants && late.loseSharedLocks());
+        LocatedLog located = others.isEmpty() ? null : coordinator.locatedLog().orElse(null);
+        if (lastResource && !votesLate && located != null && coordinator.fitsInBranch(all)) {
+            for (XaBranch branch : tx.inDatabases()) {
+                if (branch.canDecideIn(located, tx.timeLeft())) {
+                    others.remove(branch);
+                    LastResource last = new LastResource(branch);
+                    if (finish(branch, VotePlan.decideOnThisThread(tx::timeLeft, last, last::isAbandoned))) {
+                        // The caller would only wait for a single vote. With more, it must stay free to notice a
+                        // refusal.
+                        VotePlan vote = all.size() == 2 ? VotePlan.prepareOnThisThread(tx::timeLeft) : prepare;
+                        others.forEach(other -> finish(other, vote));
+                        return new CommitPlan.WithLastResource<>(all, last, located);
+                    }
                 }
             }
         }
         others.forEach(other -> finish(other, prepare));
-        return new CommitPlan.PrepareAll<>(all, withWork == null ? coordinator.writerInLog() : withWork);
+        DecisionWriter<T> writer = withWork == null ? coordinator.writerInLog() : withWork;
+        LocatedLog toLock = located != null && late.mayBeInDatabaseOf(located, tx.timeLeft()) ? located : null;
+        return new CommitPlan.PrepareAll<>(
+                all, votesLate || toLock != null ? coordinator.writerInOrder(late.ids(), toLock, writer) : writer);
     }
 
     /** Returns false if the branch cannot be committed. It will then vote no. */

@@ -362,8 +362,8 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
                     }
                     return opened;
                 });
-                if (lastResource && !opened.isEmpty()) {
-                    coordinator.locateLog(lastResourceOnMySql);
+                if (!opened.isEmpty()) {
+                    coordinator.locateLog();
                 }
                 SystemScheduler scheduler = new SystemScheduler("coordkit-2pc-timer");
 

@@ -46,7 +46,7 @@ abstract class BinlogSwitchoverCases extends SwitchoverCases {
     final TwoPhase asAdministrator() {
         XaDatabase database =
                 XaDatabase.of("shop", XaSources.of(endpoint.first().jdbcUrl(shop.name())));
-        return shop.open(shop.builder(database, false).scanEvery(ONLY_AT_START));
+        return coordinator(database, false, ONLY_AT_START);
     }
 
     @Test

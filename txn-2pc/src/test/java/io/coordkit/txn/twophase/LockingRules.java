@@ -47,7 +47,11 @@ abstract class LockingRules extends VisibleCommitRules {
         BranchEndpoint remote = call -> CompletableFuture.supplyAsync(
                 () -> {
                     if (call.operation() == Operation.TRY && call.attempt() == 1) {
-                        await("the stock is prepared", () -> !prepared(stock).isEmpty() || !isLocked());
+                        await(
+                                "the stock is prepared",
+                                () -> preparesAfterParticipants()
+                                        || !prepared(stock).isEmpty()
+                                        || !isLocked());
                         wasLocked.add(isLocked());
                     }
                     return new BranchReply.Done();

@@ -64,6 +64,11 @@ class MariaDbTwoPhaseTest extends TwoPhaseContract {
     }
 
     @Override
+    boolean preparesAfterParticipants() {
+        return true;
+    }
+
+    @Override
     XADataSource database() {
         int number = databases++;
         MysqlXADataSource source = new MysqlXADataSource();

@@ -52,7 +52,8 @@ abstract class ReadOnlyBranchRules extends OnePhaseRules {
                     ? vote.copy()
                     : CompletableFuture.completedStage(new BranchReply.Done());
         };
-        TwoPhase coordinator = open(builder("first").participant("shop", shop));
+        TwoPhase coordinator =
+                open(builder("first").keepLocks(!preparesAfterParticipants()).participant("shop", shop));
         CompletableFuture<Outcome<List<String>>> running = CompletableFuture.supplyAsync(() -> {
             try {
                 return coordinator

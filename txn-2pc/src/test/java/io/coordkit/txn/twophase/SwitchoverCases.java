@@ -9,6 +9,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.internal.sql.Statements;
+import io.coordkit.observe.CoordEvent;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.SqlEndpoint;
 import io.coordkit.testkit.server.SqlServer;
@@ -22,8 +23,11 @@ import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.FutureTask;
 import java.util.concurrent.atomic.AtomicLong;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.AfterEach;
@@ -39,6 +43,7 @@ abstract class SwitchoverCases {
 
     final SqlEndpoint endpoint;
     final TestShop shop;
+    private final Map<String, Runnable> afterDecisions = new ConcurrentHashMap<>();
 
     SwitchoverCases(SqlEndpoint endpoint) {
         this.endpoint = endpoint;
@@ -56,8 +61,17 @@ abstract class SwitchoverCases {
         return XaDatabase.of("shop", shop.source());
     }
 
+    /** Such a coordinator can {@link #commitAfter} a task. */
+    final TwoPhase coordinator(XaDatabase database, boolean onePhase, Duration scanEvery) {
+        return shop.open(shop.builder(database, onePhase).scanEvery(scanEvery).observer(event -> {
+            if (event instanceof CoordEvent.TxnDecided decided) {
+                Optional.ofNullable(afterDecisions.remove(decided.gid())).ifPresent(Runnable::run);
+            }
+        }));
+    }
+
     private TwoPhase coordinator(Duration scanEvery) {
-        return shop.open(shop.builder(database(), false).scanEvery(scanEvery));
+        return coordinator(database(), false, scanEvery);
     }
 
     private XaParticipant.Builder<byte[]> participant() {
@@ -83,13 +97,16 @@ abstract class SwitchoverCases {
     }
 
     /** Commits a transaction, and runs a task between its prepare and its commit. */
-    static void commitAfter(TwoPhase coordinator, String gid, Runnable task) throws InterruptedException {
+    final void commitAfter(TwoPhase coordinator, String gid, Runnable task) throws InterruptedException {
+        FutureTask<?> between = new FutureTask<>(task, null);
+        afterDecisions.put(gid, between);
         assertThat(coordinator
                         .begin(gid)
                         .timeout(MAX_WAIT)
                         .awaitPhase2(Duration.ofMillis(500))
-                        .run(tx -> write(tx, insert(gid)), (log, done) -> task.run()))
+                        .run(tx -> write(tx, insert(gid)), (log, done) -> {})) // local work rules out one phase
                 .isInstanceOf(Outcome.Committed.class);
+        assertThat(between).succeedsWithin(Duration.ZERO);
     }
 
     static void commit(TwoPhase coordinator, String gid) throws InterruptedException {
@@ -115,7 +132,7 @@ abstract class SwitchoverCases {
 
     @Test
     void aCommitWhoseConnectionIsLost_isRetriedOnTheNewPrimary() throws Exception {
-        TwoPhase coordinator = shop.open(shop.builder(database(), true).scanEvery(ONLY_AT_START));
+        TwoPhase coordinator = coordinator(database(), true, ONLY_AT_START);
         assertThat(coordinator.outcome("none")).isEmpty(); // leaves a connection for recovery open
         endpoint.switchOver();
 

@@ -118,7 +118,8 @@ abstract class TwoPhaseContract extends LockingRules {
                     return new BranchReply.Refused(BranchReply.Code.BUSINESS, "not today");
                 },
                 task -> new Thread(task).start());
-        TwoPhase coordinator = open(builder("first").participant("remote", unwilling));
+        TwoPhase coordinator =
+                open(builder("first").keepLocks(!preparesAfterParticipants()).participant("remote", unwilling));
         Outcome<String> outcome = coordinator.begin(gid).timeout(MAX_WAIT).run(tx -> {
             both(tx);
             return tx.enlist(raw("remote"), new byte[0]);

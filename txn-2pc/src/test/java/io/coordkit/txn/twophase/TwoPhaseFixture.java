@@ -72,6 +72,11 @@ public abstract class TwoPhaseFixture {
         return embedded;
     }
 
+    /** True if branches that keep their locks prepare only after the participants have voted. */
+    boolean preparesAfterParticipants() {
+        return false;
+    }
+
     /** False if the branch in the orders commits with the decision. */
     boolean preparesOrders() {
         return true;

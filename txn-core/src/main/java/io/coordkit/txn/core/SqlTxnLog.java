@@ -218,7 +218,7 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
         LogDatabase.WithWork<TxnRecord> attempt =
                 (runner, caller) -> new LocalWorkAttempt(database, table, commit, facts, work).decide(runner, caller);
         try {
-            return LogDatabase.whileLocked(commit, () -> database.askWithWork(what, work, attempt));
+            return database.askWithWork(what, work, attempt);
         } catch (TxnException e) {
             if (SqlErrors.isContention(e)) {
                 throw new WorkFailedException(commit.gid(), e);

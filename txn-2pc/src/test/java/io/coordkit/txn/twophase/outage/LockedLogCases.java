@@ -1,9 +1,7 @@
 package io.coordkit.txn.twophase.outage;
 
 import static io.coordkit.testkit.internal.RawType.raw;
-import static io.coordkit.txn.twophase.TestShop.insert;
 import static io.coordkit.txn.twophase.TestShop.write;
-import static io.coordkit.txn.twophase.TwoPhaseFixture.execute;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mysql.cj.jdbc.MysqlDataSource;
@@ -20,11 +18,13 @@ import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.twophase.TestShop;
 import io.coordkit.txn.twophase.TwoPhaseCoordinator;
 import io.coordkit.txn.twophase.XaDatabase;
+import io.coordkit.txn.twophase.XaSources;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -40,7 +40,10 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
-/** A plain dump locks the log's table, and then waits for a table that a prepared branch has locked. */
+/**
+ * A plain dump locks the log's table, and then waits for a table that a prepared branch has locked. The branch is in
+ * another database of the server, so it is prepared without the lock on the log; see {@link VoteOrderCases}.
+ */
 @Timeout(180)
 @Execution(ExecutionMode.CONCURRENT)
 abstract class LockedLogCases {
@@ -54,21 +57,24 @@ abstract class LockedLogCases {
     private final TwoPhase coordinator;
     private final List<Operation> remoteCalls = new CopyOnWriteArrayList<>();
     private final AtomicBoolean losesNextDecision = new AtomicBoolean();
+    private final AtomicBoolean isPoolExhausted = new AtomicBoolean();
     private final AtomicInteger attempts = new AtomicInteger();
 
     LockedLogCases(SqlServer server) {
         shop = new TestShop(server::createDatabase);
-        shop.execute("CREATE TABLE invoice (id INT)");
         dump = Jdbi.open(shop.url());
         coordinator = shop.open(TwoPhaseCoordinator.builder()
                 .log(SqlTxnLog.using(new MysqlDataSource() {
                     @Override
                     public Connection getConnection() throws SQLException {
+                        if (isPoolExhausted.get()) {
+                            throw new SQLTransientConnectionException("Connection is not available");
+                        }
                         return watched(DriverManager.getConnection(shop.url()));
                     }
                 }))
                 .logTimeout(Duration.ofSeconds(2))
-                .database(XaDatabase.of("shop", shop.source()))
+                .database(XaDatabase.of("shop", XaSources.of(server.createDatabase("x" + shop.name()))))
                 .participant("remote", call -> {
                     remoteCalls.add(call.operation());
                     return CompletableFuture.completedStage(new BranchReply.Done());
@@ -100,7 +106,7 @@ abstract class LockedLogCases {
     }
 
     private String writeAndLock(TwoPhaseTransaction tx, String tables) throws SQLException {
-        write(tx, insert("a"));
+        write(tx, "INSERT INTO " + shop.name() + ".item VALUES ('a')");
         dump.execute("LOCK TABLES " + tables);
         return tx.enlist(raw("remote"), new byte[0]);
     }
@@ -113,6 +119,7 @@ abstract class LockedLogCases {
 
     private void assertEndsAfterTheDump(TxnState state) {
         dump.execute("UNLOCK TABLES");
+        isPoolExhausted.set(false);
         Patiently.await(
                 "the transaction has ended",
                 MAX_WAIT,
@@ -138,13 +145,11 @@ abstract class LockedLogCases {
     }
 
     @Test
-    void localWorkThatWaitsForTheDump_rollsOwnBranchesBack() throws Exception {
-        assertOnlyOwnBranchIsRolledBack(coordinator
-                .begin(shop.name())
-                .timeout(Duration.ofSeconds(6))
-                .run(
-                        tx -> writeAndLock(tx, "coordkit_txn_log READ, invoice READ"),
-                        (connection, value) -> execute(connection, "INSERT INTO invoice VALUES (1)")));
+    void onAnExhaustedPool_ownBranchesAreRolledBackToo() throws Exception {
+        assertOnlyOwnBranchIsRolledBack(coordinator.begin(shop.name()).run(tx -> {
+            isPoolExhausted.set(true);
+            return writeAndLock(tx, "coordkit_txn_log READ");
+        }));
     }
 
     @Test

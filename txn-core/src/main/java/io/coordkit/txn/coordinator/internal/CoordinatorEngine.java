@@ -240,16 +240,25 @@ public final class CoordinatorEngine implements AutoCloseable {
         return commit.answer(value, participants, any -> !commit.branches().isEmpty(), wait, runtime);
     }
 
-    /** Locates the log now, so that the first transactions can use {@link #logFor}. A failure only delays that. */
-    public void locateLog(boolean alsoOnMySql) {
-        locator.ifPresent(each -> each.readNow(alsoOnMySql));
+    /** Locates the log now, so that the first transactions can use {@link #locatedLog}. A failure only delays that. */
+    public void locateLog() {
+        locator.ifPresent(LogLocator::readNow);
     }
 
-    /**
-     * Returns the log into which a branch could insert the decision about these branches. Empty if none could. Takes no round trip.
-     */
-    public Optional<LocatedLog> logFor(List<TxnBranch> branches) {
-        return LastResourceCommit.fits(branches) ? locator.flatMap(LogLocator::located) : Optional.empty();
+    /** Returns the log if it is in a database in which a branch could be too. Takes no round trip. */
+    public Optional<LocatedLog> locatedLog() {
+        return locator.flatMap(LogLocator::located);
+    }
+
+    /** Whether the decision about these branches is small enough for a branch to insert it. */
+    public boolean fitsInBranch(List<TxnBranch> branches) {
+        return LastResourceCommit.fits(branches);
+    }
+
+    /** Returns a writer for one transaction, whose last branches vote while it writes; see {@link OrderedCommit}. */
+    public <T> DecisionWriter<T> writerInOrder(
+            Set<String> last, @Nullable LocatedLog toLock, DecisionWriter<T> writer) {
+        return last.isEmpty() ? writer : new OrderedCommit<>(last, toLock, writer, runtime);
     }
 
     /** Returns a writer for one transaction, whose branch beside that log commits with the decision. */

@@ -94,6 +94,25 @@ public final class CoordinatorThreads {
     }
 
     /**
+     * As {@link #askLog}, but reports an interrupt at once, so that the request can end early.
+     *
+     * @param more is added to the maximum wait
+     */
+    <T> T awaitLog(Supplier<T> question, Duration more, Runnable interrupted) {
+        long began = System.nanoTime();
+        CompletableFuture<T> answer = start(() -> CompletableFuture.supplyAsync(question, logThreads));
+        try {
+            return answer.get(more.toNanos(), TimeUnit.NANOSECONDS);
+        } catch (InterruptedException e) {
+            interrupted.run();
+            Thread.currentThread().interrupt();
+        } catch (ExecutionException | TimeoutException e) {
+            // Reported below.
+        }
+        return await(() -> answer, logTimeout.plus(more).minusNanos(System.nanoTime() - began));
+    }
+
+    /**
      * Runs a request that includes an application's local work, on a thread for such work. Waits for the answer, and
      * adds {@code more} to the maximum wait.
      */
@@ -117,15 +136,18 @@ public final class CoordinatorThreads {
         return await(() -> CompletableFuture.supplyAsync(question, threads), timeout);
     }
 
-    private static <T> T await(Supplier<CompletionStage<T>> request, Duration timeout) {
-        CompletionStage<T> answer;
+    private static <T> CompletableFuture<T> start(Supplier<CompletionStage<T>> request) {
         try {
-            answer = request.get();
+            return request.get().toCompletableFuture();
         } catch (RejectedExecutionException e) {
             throw new IllegalStateException("The coordinator is closed", e);
         }
+    }
+
+    private static <T> T await(Supplier<CompletionStage<T>> request, Duration timeout) {
+        CompletableFuture<T> answer = start(request);
         try {
-            return Uninterruptibly.get(answer.toCompletableFuture(), timeout);
+            return Uninterruptibly.get(answer, timeout);
         } catch (TimeoutException e) {
             throw new TxnException("The transaction log has not answered within " + LogText.duration(timeout), e);
         } catch (ExecutionException e) {

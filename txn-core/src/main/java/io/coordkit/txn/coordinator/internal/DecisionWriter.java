@@ -1,9 +1,7 @@
 package io.coordkit.txn.coordinator.internal;
 
-import io.coordkit.internal.logging.LogContext;
 import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.coordinator.CoordinatorBuilder;
-import io.coordkit.txn.core.internal.sql.CallerWork;
 import io.coordkit.txn.spi.TransactionalLog;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnFacts;
@@ -11,7 +9,6 @@ import io.coordkit.txn.spi.TxnProposal;
 import io.coordkit.txn.spi.TxnRecord;
 import java.time.Duration;
 import java.util.function.Consumer;
-import java.util.function.Function;
 
 /**
  * Writes a proposed decision to the transaction log, alone or together with the application's local work.
@@ -33,7 +30,8 @@ public interface DecisionWriter<T> {
      */
     TxnRecord decide(TxnProposal proposal, TxnFacts facts, T value, Duration left, Consumer<Throwable> failed);
 
-    /** Whether the branch is asked only after all others have voted yes; see {@link LastResourceCommit}. */
+    /** Whether the branch is asked only after all others have voted yes; see {@link LastResourceCommit} and {@link
+     * OrderedCommit}. */
     default boolean votesLast(TxnBranch branch) {
         return false;
     }
@@ -66,25 +64,6 @@ public interface DecisionWriter<T> {
                     "Coordinator '" + runtime.membership().coordinator()
                             + "' cannot decide in a database transaction: its log is not in a database");
         }
-        DecisionWriter<T> alone = inLog(runtime);
-        return (proposal, facts, value, left, failed) -> {
-            if (!proposal.decision().isCommit()) {
-                return alone.decide(proposal, facts, value, left, failed);
-            }
-            TransactionalLog.Work writes = FailedWork.of(work, value);
-            Function<TransactionalLog.Work, TxnRecord> write = own -> {
-                try {
-                    return log.decide(proposal, facts, own);
-                } catch (RuntimeException e) {
-                    failed.accept(e);
-                    throw e;
-                }
-            };
-            if (runtime.localWorkAsCaller()) {
-                return runtime.threads().askAsCaller(limit -> write.apply(new CallerWork(writes, limit)), left);
-            }
-            LogContext context = LogContext.here(proposal.gid());
-            return runtime.threads().askLocally(() -> context.call(() -> write.apply(writes)), left);
-        };
+        return new LocalWorkWriter<>(work, log, runtime);
     }
 }

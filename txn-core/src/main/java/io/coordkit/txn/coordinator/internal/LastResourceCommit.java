@@ -59,7 +59,8 @@ final class LastResourceCommit<T> implements DecisionWriter<T> {
 
     @Override
     public void beforeLastVote(TxnProposal commit, TxnFacts facts) {
-        deciding.decideWith(log.table()
+        deciding.decideWith(log.tables()
+                .table()
                 .insertInBranch(LogRules.newRecord(commit), runtime.log().withKind(facts), log.location()));
     }
 
@@ -70,8 +71,7 @@ final class LastResourceCommit<T> implements DecisionWriter<T> {
         }
         DecisionWriter<T> inLog = DecisionWriter.inLog(runtime);
         if (!deciding.mayHaveDecided()) {
-            // Only a dump of MySQL locks the log and then waits for a prepared branch; see LockedLogRollback.
-            return inLog.decide(proposal, facts, value, left, log.isOnMySql() ? failed : failure -> {});
+            return inLog.decide(proposal, facts, value, left, failed);
         }
         if (!proposal.decision().isCommit()) {
             return inLog.decide(proposal, facts, value, left, failure -> {});

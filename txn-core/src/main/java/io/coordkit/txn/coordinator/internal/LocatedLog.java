@@ -1,7 +1,6 @@
 package io.coordkit.txn.coordinator.internal;
 
 import io.coordkit.txn.core.internal.LogLocation;
-import io.coordkit.txn.core.internal.sql.LogTable;
 import io.coordkit.txn.core.internal.sql.SqlLogAccess;
 import java.time.Duration;
 
@@ -36,11 +35,7 @@ public final class LocatedLog {
         return runtime.threads().askLog(() -> tables.seesNamedLock(name), maxWait);
     }
 
-    boolean isOnMySql() {
-        return tables.isOnMySql();
-    }
-
-    LogTable table() {
-        return tables.table();
+    SqlLogAccess tables() {
+        return tables;
     }
 }

@@ -22,7 +22,6 @@ final class LogLocator {
     private final CoordinatorRuntime runtime;
     private final AtomicBoolean isReading = new AtomicBoolean();
     private volatile Optional<LocatedLog> known = Optional.empty();
-    private volatile boolean alsoOnMySql;
     private volatile long lastRead;
 
     LogLocator(SqlLogAccess tables, CoordinatorRuntime runtime) {
@@ -40,8 +39,7 @@ final class LogLocator {
     }
 
     /** Asks the database, and waits for its answer as long as for any answer of the log. */
-    void readNow(boolean isAlsoOnMySql) {
-        alsoOnMySql = isAlsoOnMySql;
+    void readNow() {
         try {
             var _ = runtime.threads().askLog(this::read);
         } catch (TxnException e) {
@@ -51,7 +49,7 @@ final class LogLocator {
 
     private Optional<LocatedLog> read() {
         try {
-            known = tables.location(alsoOnMySql).map(location -> new LocatedLog(location, tables, runtime));
+            known = tables.location().map(location -> new LocatedLog(location, tables, runtime));
         } catch (TxnException e) {
             log.debug("The log has not said where it is, so all branches are prepared for now", e);
             known = Optional.empty();

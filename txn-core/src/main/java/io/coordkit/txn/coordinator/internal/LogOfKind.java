@@ -3,6 +3,7 @@ package io.coordkit.txn.coordinator.internal;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
+import io.coordkit.txn.core.internal.LogRules;
 import io.coordkit.txn.core.internal.PlainLogAccess;
 import io.coordkit.txn.core.internal.TakeoverClaim;
 import io.coordkit.txn.internal.LogAccess;
@@ -39,7 +40,6 @@ import org.slf4j.LoggerFactory;
  */
 public class LogOfKind implements TxnLog, LogAccess.Source {
     private static final Logger logger = LoggerFactory.getLogger(LogOfKind.class);
-    private static final String TWO_PHASE = "two-phase";
 
     /** The longest branch qualifier of an XA ID. */
     private static final int XA_BYTES = 64;
@@ -88,7 +88,7 @@ public class LogOfKind implements TxnLog, LogAccess.Source {
     private boolean canCarryOut(TxnRecord withoutKind) {
         List<TxnBranch> branches = withoutKind.branches();
         if (!kind.isEmpty() && branches.stream().anyMatch(branch -> isXaId(branch.payload()))) {
-            return kind.equals(TWO_PHASE);
+            return kind.equals(LogRules.TWO_PHASE);
         }
         Optional<String> unknown = branches.stream()
                 .map(TxnBranch::participant)

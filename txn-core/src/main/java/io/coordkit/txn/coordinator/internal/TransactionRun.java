@@ -7,6 +7,7 @@ import io.coordkit.txn.Outcome;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.TryFailedException;
 import io.coordkit.txn.TxnException;
+import io.coordkit.txn.core.internal.LogRules;
 import io.coordkit.txn.internal.BranchIdentity;
 import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
@@ -167,8 +168,7 @@ public final class TransactionRun {
         }
         ProposedDecision proposed;
         try {
-            askForVotes(branches, value, writer);
-            proposed = phase.verdict();
+            proposed = askForVotes(branches, value, writer);
         } catch (InterruptedException e) {
             proposed = interrupt();
         }
@@ -194,14 +194,14 @@ public final class TransactionRun {
                 Thread.currentThread().interrupt();
             }
         }
-        if (interrupted && outcome instanceof Outcome.Aborted) {
+        if (wasInterrupted() && outcome instanceof Outcome.Aborted) {
             var unusedFlag = Thread.interrupted();
             throw new InterruptedException("Transaction '" + context.gid() + "' was interrupted and is aborted");
         }
         return outcome;
     }
 
-    private void askForVotes(List<TxnBranch> branches, RunValue<?> value, DecisionWriter<?> writer)
+    private ProposedDecision askForVotes(List<TxnBranch> branches, RunValue<?> value, DecisionWriter<?> writer)
             throws InterruptedException {
         List<TxnBranch> first = branches.stream()
                 .filter(branch -> !isCalled(branch) && !writer.votesLast(branch))
@@ -211,8 +211,49 @@ public final class TransactionRun {
         if (last.isEmpty()) {
             phase.start(first);
         } else if (phase.collect(first)) {
+            if (writer instanceof OrderedCommit<?> ordered
+                    && !runner.timeLeft(began).isZero()) {
+                ordered.askBy(new LastVoters(last));
+                return ProposedDecision.COMMIT;
+            }
             writer.beforeLastVote(proposal(ProposedDecision.COMMIT, branches), facts(ProposedDecision.COMMIT, value));
             phase.start(last);
+        }
+        return phase.verdict();
+    }
+
+    /** The branches that an {@link OrderedCommit} asks while it writes the commit. */
+    private final class LastVoters implements OrderedCommit.Voters {
+        private final List<TxnBranch> branches;
+
+        LastVoters(List<TxnBranch> branches) {
+            this.branches = branches;
+        }
+
+        @Override
+        public ProposedDecision ask() {
+            if (timeLeft().isZero()) {
+                return phase.abort(AbortCause.of(AbortCode.TIMED_OUT), LogRules.TOO_LATE);
+            }
+            try {
+                if (phase.ended().isEmpty()) {
+                    phase.start(branches);
+                }
+                return phase.verdict();
+            } catch (InterruptedException e) {
+                Thread.currentThread().interrupt();
+                return interrupt();
+            }
+        }
+
+        @Override
+        public void interrupted() {
+            interrupt();
+        }
+
+        @Override
+        public Duration timeLeft() {
+            return runner.timeLeft(began);
         }
     }
 

@@ -19,7 +19,6 @@ import io.coordkit.txn.spi.TxnRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
-import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -190,7 +189,7 @@ final class TransactionRunner {
             }
             throw FailedWork.thrown(e);
         } catch (RuntimeException e) {
-            resolveLater(proposal, facts, e, ifLocked::abortFailed);
+            resolveLater(proposal, facts, e);
             return new Outcome.Unknown<>(gid, e);
         }
         if (isWritten(proposal, entry)) {
@@ -206,7 +205,7 @@ final class TransactionRunner {
     }
 
     /** The decision may still have been written. Only the log knows. */
-    void resolveLater(TxnProposal proposal, TxnFacts facts, RuntimeException failure, Consumer<Throwable> abortFailed) {
+    void resolveLater(TxnProposal proposal, TxnFacts facts, RuntimeException failure) {
         log.warn(
                 "Transaction {}: it is unknown whether the log has stored the decision '{}'. The log is asked"
                         + " until it answers. Cause: {}",
@@ -216,7 +215,6 @@ final class TransactionRunner {
                 traces.ifDue(failure));
         unknown.resolve(
                 proposal.aborting("the transaction log did not answer in time"),
-                abortFailed,
                 resolved -> phases.start(resolved, facts.traceparent(), proposal, runtime.nanoTime()));
     }
 

@@ -51,13 +51,10 @@ final class UnknownOutcomeResolver {
         this.runtime = runtime;
     }
 
-    /**
-     * @param failed gets the failure of each attempt
-     * @param resolved gets the transaction's entry in the log when the decision is known
-     */
-    void resolve(TxnProposal abort, Consumer<Throwable> failed, Consumer<TxnRecord> resolved) {
+    /** @param resolved gets the transaction's entry in the log when the decision is known */
+    void resolve(TxnProposal abort, Consumer<TxnRecord> resolved) {
         long number = serial.incrementAndGet();
-        Resolution resolution = new Resolution(abort, failed, resolved, () -> open.remove(number));
+        Resolution resolution = new Resolution(abort, resolved, () -> open.remove(number));
         open.put(number, resolution);
         resolution.attempt();
     }
@@ -102,7 +99,6 @@ final class UnknownOutcomeResolver {
     /** Finds the outcome of one transaction, in as many attempts as that takes. Thread-safe. */
     final class Resolution {
         private final TxnProposal abort;
-        private final Consumer<Throwable> onFailure;
         private final Consumer<TxnRecord> resolved;
         private final Runnable afterwards;
         /** Completes at the end of the next attempt that begins after the log has answered again. */
@@ -114,9 +110,7 @@ final class UnknownOutcomeResolver {
         private int failures;
         private int attempts;
 
-        Resolution(
-                TxnProposal abort, Consumer<Throwable> onFailure, Consumer<TxnRecord> resolved, Runnable afterwards) {
-            this.onFailure = onFailure;
+        Resolution(TxnProposal abort, Consumer<TxnRecord> resolved, Runnable afterwards) {
             this.abort = abort;
             this.resolved = resolved;
             this.afterwards = afterwards;
@@ -165,7 +159,6 @@ final class UnknownOutcomeResolver {
                 return;
             } catch (RuntimeException e) { // may also be a defect in the log, but no transaction may be forgotten
                 failed(e);
-                onFailure.accept(e);
                 return;
             }
             log.info("Transaction {}: its outcome is known now, {}", abort.gid(), entry.decision());

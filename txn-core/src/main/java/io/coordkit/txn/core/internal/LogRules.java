@@ -10,6 +10,9 @@ import java.time.Instant;
 
 /** Rules for the entries of transaction logs. They are the same for logs in a database and in files. */
 public final class LogRules {
+    /** The {@link TxnFacts#kind} of two-phase commits. */
+    public static final String TWO_PHASE = "two-phase";
+
     /** The reason of the abort that is written if a commit comes after its deadline. */
     public static final String TOO_LATE = "the deadline had passed before the decision";
 

@@ -57,7 +57,7 @@ class UnknownOutcomeResolverTest {
             TxnProposal abort = new TxnProposal(
                     "gid", Decision.abort("no answer"), log.now().plus(LONG), "first/1", List.of());
             UnknownOutcomeResolver.Resolution resolution = new UnknownOutcomeResolver(runtime(log, threads))
-            .new Resolution(abort, failure -> {}, entry -> {}, () -> found.complete("the outcome"));
+            .new Resolution(abort, entry -> {}, () -> found.complete("the outcome"));
             resolution.attempt();
             found.get(LONG.toSeconds(), TimeUnit.SECONDS);
             assertThat(resolution.attemptNow()).isCompleted();

@@ -68,7 +68,10 @@ final class H2Xa implements XaDialect {
                 "",
                 "",
                 null,
-                false, DecidingCommit.NEVER, null);
+                false,
+                DecidingCommit.NEVER,
+                null,
+                null);
     }
 
     /** False, because closing a connection waits until its statement has ended. */

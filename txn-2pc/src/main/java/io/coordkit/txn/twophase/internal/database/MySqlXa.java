@@ -46,7 +46,6 @@ final class MySqlXa implements XaDialect {
 
     private final Duration idleTimeout;
     private final boolean isMariaDb;
-    
 
     private MySqlXa(XaDatabase database, boolean isMariaDb) {
         this.idleTimeout = database.idleTimeout();
@@ -118,7 +117,8 @@ final class MySqlXa implements XaDialect {
                 options.lastResourceOnMySql() && XaSuitability.isMySqlWithCrashSafeXa(opened.version())
                         ? new MySqlDecidingCommit(session, opened.proximity(), waitTimeout)
                         : DecidingCommit.NEVER,
-                opened.flags());
+                opened.flags(),
+                opened.proximity());
     }
 
     private record Opened(long number, String role, ReadOnlyFlags flags, LogProximity proximity, String version) {}

@@ -23,6 +23,7 @@ import org.jspecify.annotations.Nullable;
  * @param beginsLazily whether a branch that may write begins with its first statement, see {@link
  *     CoordinatorOptions#lazyBegin}
  * @param flags null unless the server is MySQL or MariaDB
+ * @param proximity null unless the server is MySQL or MariaDB
  */
 record PooledXa(
         XaDialect server,
@@ -35,7 +36,8 @@ record PooledXa(
         @Nullable CheckedPrepare checkedPrepare,
         boolean beginsLazily,
         DecidingCommit decidingCommit,
-        @Nullable ReadOnlyFlags flags)
+        @Nullable ReadOnlyFlags flags,
+        @Nullable LogProximity proximity)
         implements XaPool.Member {
     /** Does {@link XaDialect#requireCommittable}, {@link XaDialect#restoreRole} and the prepare in one round trip. */
     @FunctionalInterface

@@ -149,8 +149,10 @@ final class PostgresXa implements XaDialect {
                 ownRoleWithoutPlan(session).map(restore -> CHECK_CONSTRAINTS.set() + "; " + restore + limitsAgain);
         PooledXa.CheckedPrepare checkedPrepare = check.map(xa::preparingAfter).orElse(null);
         // Behind a pooler, the next branch may run in a session with other settings, or on another server.
-        DecidingCommit deciding = isDirect ? PostgresDecidingCommit.of(session, xa, idleTimeout, check.orElse("")) : DecidingCommit.NEVER;
-        return new PooledXa(this, session, xa, forBody, 0, "", ownRole, checkedPrepare, beginsLazily, deciding, null);
+        DecidingCommit deciding =
+                isDirect ? PostgresDecidingCommit.of(session, xa, idleTimeout, check.orElse("")) : DecidingCommit.NEVER;
+        return new PooledXa(
+                this, session, xa, forBody, 0, "", ownRole, checkedPrepare, beginsLazily, deciding, null, null);
     }
 
     private static Optional<String> ownRoleWithoutPlan(Statements sql) throws SQLException {

@@ -29,6 +29,7 @@ public final class LocalWorkAttempt implements UserCodeRunner.Work<TxnRecord> {
     private final TxnProposal commit;
     private final TxnFacts facts;
     private final TransactionalLog.Work work;
+    private final @Nullable LastVotes votes;
 
     /** True while the work or its listeners run. After a failure in that time, nothing is committed. */
     private boolean isWorking;
@@ -42,7 +43,9 @@ public final class LocalWorkAttempt implements UserCodeRunner.Work<TxnRecord> {
         this.table = table;
         this.commit = commit;
         this.facts = facts;
-        this.work = work;
+        TransactionalLog.Work whole = work instanceof CallerWork ofCaller ? ofCaller.work() : work;
+        this.work = whole instanceof WorkBeforeVotes parts ? parts.work() : whole;
+        this.votes = whole instanceof WorkBeforeVotes parts ? parts.votes() : null;
     }
 
     /**
@@ -108,7 +111,9 @@ public final class LocalWorkAttempt implements UserCodeRunner.Work<TxnRecord> {
         local.last(() -> {
             local.requireCommittable();
             isWorking = false;
-            isInserted = table.insertAfterWork(local.sql(), mine, facts);
+            isInserted = votes == null
+                    ? table.insertAfterWork(local.sql(), mine, facts)
+                    : table.insertAfterVotes(local.sql(), mine, facts, votes);
             isTooLate = !isInserted;
             if (isTooLate) {
                 throw new SQLException("Transaction '" + commit.gid() + "' has passed its deadline");

@@ -14,7 +14,6 @@ import io.coordkit.jdbc.internal.search.CallerConnections;
 import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.spi.TransactionalLog;
-import io.coordkit.txn.spi.TransactionalLog.WorkFailedException;
 import io.coordkit.txn.spi.TxnProposal;
 import io.coordkit.txn.spi.TxnRecord;
 import java.sql.SQLException;
@@ -26,7 +25,6 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -105,10 +103,7 @@ public final class LogDatabase {
      */
     public static boolean hasStoredNothing(Throwable failure) {
         SqlFailureKind kind = SqlFailureKind.of(failure);
-        return kind.isContention()
-                || SqlFailureKind.cause(failure).orElse(null) instanceof NoConnectionException
-                || Stream.concat(Stream.of(failure), Stream.of(failure.getSuppressed()))
-                        .anyMatch(WorkFailedException.class::isInstance);
+        return kind.isContention() || SqlFailureKind.cause(failure).orElse(null) instanceof NoConnectionException;
     }
 
     /** Retries the write of a commit while the table is locked: until the deadline, and for about a minute at most. */

@@ -19,6 +19,7 @@ import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnProposal;
 import io.coordkit.txn.spi.TxnRecord;
 import java.sql.SQLException;
+import java.sql.SQLTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,6 +47,7 @@ public final class LogTable {
     private final StatementSetting role;
     private final String now;
     private final String insert;
+    private final String briefInsert;
     private final String insertAfterWork;
     private final String insertInBranch;
     private final String insertForCaller;
@@ -64,13 +66,13 @@ public final class LogTable {
         this.hasFacts = hasFacts;
         this.hasValue = hasValue;
         now = dialect.nowMillis();
-        insert = insertInto() + unlessLate(now);
-        insertAfterWork = insertInto() + unlessLate(dialect.nowMillisAfterWork());
-        // Nothing is prepared, so this may wait for a dump like the caller's own writes.
-        insertForCaller = "INSERT" + into() + unlessLate(dialect.nowMillisAfterWork()) + dialect.unlessDuplicate();
+        insert = insertInto(false) + unlessLate(now);
+        briefInsert = insertInto(true) + unlessLate(now);
+        insertAfterWork = insertInto(false) + unlessLate(dialect.nowMillisAfterWork());
+        insertForCaller = insertAfterWork + dialect.unlessDuplicate();
         insertInBranch = dialect.identityExpression()
                 .map(identity -> insertAfterWork + " AND ? = " + identity)
-                .orElse("INSERT" + into() + " SELECT " + row(now) + " FROM DUAL WHERE ? > " + now);
+                .orElse(insertInto(false) + " SELECT " + row(now) + " FROM DUAL WHERE ? > " + now);
     }
 
     /** {@code VALUES} can have no condition. So after the deadline, this query returns two rows, which is an error. */
@@ -82,9 +84,17 @@ public final class LogTable {
         return " SELECT " + row(time) + " FROM (SELECT 1 AS n) one_row WHERE ? > " + time;
     }
 
-    /** A dump may lock this table, and then wait for a prepared branch, which waits for its decision. */
-    private String insertInto() {
-        return dialect.insertUnlessTableLocked() + into();
+    /** @param isBrief whether the insert waits only 1 s for a locked table */
+    private String insertInto(boolean isBrief) {
+        return (isBrief ? dialect.waitingForTable("INSERT", SHORT_WAIT) : "INSERT") + into();
+    }
+
+    /**
+     * Whether a dump that locks this table may be waiting for a prepared branch, which waits for this decision. Such a
+     * decision must not wait for the dump. All others simply wait.
+     */
+    private static boolean mayBlockDump(TxnFacts facts) {
+        return facts.kind().equals(LogRules.TWO_PHASE);
     }
 
     private String into() {
@@ -115,7 +125,8 @@ public final class LogTable {
                 .mapToLong(commit -> commit.deadline().toEpochMilli())
                 .min()
                 .orElseThrow();
-        StringJoiner statement = new StringJoiner("), (", insertInto() + " VALUES (", ")");
+        StringJoiner statement = new StringJoiner(
+                "), (", insertInto(facts.stream().anyMatch(LogTable::mayBlockDump)) + " VALUES (", ")");
         List<@Nullable Object> arguments = new ArrayList<>(List.of(earliest));
         for (int i = 0; i < commits.size(); i++) {
             statement.add(row(i == 0 ? nowIfInTime() : now));
@@ -149,15 +160,22 @@ public final class LogTable {
     }
 
     public TxnRecord decide(SqlSession session, TxnProposal proposal, TxnFacts facts) throws SQLException {
-        String reason = proposal.decision().reason();
-        return withStorable(
-                reason, text -> write(session, text.equals(reason) ? proposal : proposal.aborting(text), facts));
+        return decide(session, proposal, facts, mayBlockDump(facts) ? briefInsert : insert);
     }
 
-    private TxnRecord write(SqlSession session, TxnProposal proposal, TxnFacts facts) throws SQLException {
+    private TxnRecord decide(SqlSession session, TxnProposal proposal, TxnFacts facts, String statement)
+            throws SQLException {
+        String reason = proposal.decision().reason();
+        return withStorable(
+                reason,
+                text -> write(session, text.equals(reason) ? proposal : proposal.aborting(text), facts, statement));
+    }
+
+    private TxnRecord write(SqlSession session, TxnProposal proposal, TxnFacts facts, String statement)
+            throws SQLException {
         try {
             TxnRecord mine = LogRules.newRecord(proposal);
-            return insert(session, mine, facts, insert) ? mine : decideTooLate(session, proposal, facts);
+            return insert(session, mine, facts, statement) ? mine : decideTooLate(session, proposal, facts);
         } catch (SQLException e) {
             if (SqlFailureKind.of(e) != SqlFailureKind.DUPLICATE_KEY) {
                 throw e;
@@ -201,11 +219,11 @@ public final class LogTable {
             return existing;
         }
         TxnFacts facts = TxnFacts.NONE.abortedBy(LogRules.inquired(abort, leases.now(session)), "");
-        return Optional.of(session.waitingAtMost(SHORT_WAIT, () -> decide(session, abort, facts)));
+        return Optional.of(session.waitingAtMost(SHORT_WAIT, () -> decide(session, abort, facts, briefInsert)));
     }
 
     TxnRecord decideTooLate(SqlSession session, TxnProposal commit, TxnFacts facts) throws SQLException {
-        return write(session, commit.aborting(LogRules.TOO_LATE), facts.abortedBy(AbortCode.TIMED_OUT, ""));
+        return decide(session, commit.aborting(LogRules.TOO_LATE), facts.abortedBy(AbortCode.TIMED_OUT, ""));
     }
 
     Dialect dialect() {
@@ -215,6 +233,29 @@ public final class LogTable {
     /** Inserts a commit as the last statement of {@link LocalWorkAttempt}. Returns false after its deadline. */
     boolean insertAfterWork(Statements sql, TxnRecord commit, TxnFacts facts) throws SQLException {
         return sql.sendingFirst(role, () -> insert(sql, commit, facts, insertAfterWork));
+    }
+
+    /**
+     * As {@link #insertAfterWork}, but collects the votes first. Waits for a locked table until the deadline. A locking read
+     * of no rows takes the table's lock for the rest of the transaction, and starts no snapshot.
+     */
+    boolean insertAfterVotes(Statements sql, TxnRecord commit, TxnFacts facts, LastVotes votes) throws SQLException {
+        try {
+            if (votes.locksLog()) {
+                String select = dialect.waitingForTable("SELECT", votes.timeLeft());
+                sql.list(row -> true, select + " 1 FROM " + table + " WHERE 1 = 0 FOR UPDATE");
+            }
+            votes.collect();
+            String statement = dialect.waitingForTable("INSERT", votes.timeLeft())
+                    + into()
+                    + unlessLate(dialect.nowMillisAfterWork());
+            return sql.sendingFirst(role, () -> insert(sql, commit, facts, statement));
+        } catch (SQLException e) {
+            if (e instanceof SQLTimeoutException || SqlFailureKind.of(e) == SqlFailureKind.LOCK_TIMEOUT) {
+                throw votes.logIsLocked(e);
+            }
+            throw e;
+        }
     }
 
     /** Inserts a commit in the caller's transaction. Returns false after its deadline, or if the gid is decided. */

@@ -86,9 +86,9 @@ public record SqlLogAccess(
     }
 
     /** Asks where the log is now. Empty, without a round trip, if no branch could commit with a decision there. */
-    public Optional<LogLocation> location(boolean alsoOnMySql) {
+    public Optional<LogLocation> location() {
         Dialect dialect = table.dialect();
-        if (dialect.identityExpression().isEmpty() && !(alsoOnMySql && isOnMySql())) {
+        if (dialect.identityExpression().isEmpty() && !isOnMySql()) {
             return Optional.empty();
         }
         return Optional.of(
