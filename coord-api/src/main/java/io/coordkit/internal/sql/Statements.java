@@ -255,7 +255,7 @@ public class Statements {
         }
     }
 
-    private static void bind(PreparedStatement statement, @Nullable Object... arguments) throws SQLException {
+    protected static void bind(PreparedStatement statement, @Nullable Object... arguments) throws SQLException {
         int index = 1;
         for (Object argument : arguments) {
             if (argument instanceof Collection<?> values) {
@@ -268,7 +268,7 @@ public class Statements {
         }
     }
 
-    private static <T> List<T> read(ResultSet rows, Row<T> reader) throws SQLException {
+    protected static <T> List<T> read(ResultSet rows, Row<T> reader) throws SQLException {
         try (rows) {
             List<T> all = new ArrayList<>();
             while (rows.next()) {

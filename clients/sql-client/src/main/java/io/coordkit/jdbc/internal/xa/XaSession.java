@@ -1,12 +1,16 @@
 package io.coordkit.jdbc.internal.xa;
 
 import io.coordkit.internal.sql.Dialect;
+import io.coordkit.internal.sql.RowUpdate;
 import io.coordkit.jdbc.internal.timeout.LimitedStatements;
 import io.coordkit.jdbc.internal.timeout.StatementWatchdog;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.function.BooleanSupplier;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
@@ -26,6 +30,9 @@ public final class XaSession extends LimitedStatements implements AutoCloseable 
     private final StatementWatchdog watchdog;
     private final int answerMillis;
     private final boolean sourceHasLimit;
+    /** The few statements that run in most branches. Connector/J takes about as long to prepare one as to run it. */
+    private final Map<String, PreparedStatement> kept = new HashMap<>();
+
     private volatile boolean isBroken;
     private volatile boolean runsBranches = true;
 
@@ -97,6 +104,29 @@ public final class XaSession extends LimitedStatements implements AutoCloseable 
     public <T> T commitBy(Call<T> call) throws SQLException {
         connection().clearWarnings();
         return run(null, call);
+    }
+
+    /** As {@link RowUpdate#run}, and keeps the statement prepared until the connection is closed. */
+    public boolean runKept(RowUpdate update) throws SQLException {
+        PreparedStatement statement = kept(update.statement());
+        bind(statement, update.arguments());
+        return run(statement, statement::executeUpdate) == 1;
+    }
+
+    /** Returns the only value of a query, and keeps the statement prepared until the connection is closed. */
+    public String readKept(String query) throws SQLException {
+        PreparedStatement statement = kept(query);
+        return read(query(statement, statement::executeQuery), row -> row.getString(1))
+                .getFirst();
+    }
+
+    private PreparedStatement kept(String sql) throws SQLException {
+        PreparedStatement statement = kept.get(sql);
+        if (statement == null) {
+            statement = connection().prepareStatement(sql);
+            kept.put(sql, statement);
+        }
+        return statement;
     }
 
     /** Calls of the driver. */

@@ -22,7 +22,7 @@ record CheckedVote(XaSession session, PooledXa.CheckedPrepare prepare, BranchXid
 
     @Override
     public BranchState cast() throws XAException, SQLException {
-        return plan.inTime(session, isForThisThread(), () -> {
+        return plan.inTime(session, () -> {
             prepare.run(xid, plan.timeLeft().get());
             return BranchState.PREPARED;
         });

@@ -64,7 +64,7 @@ record DriverVote(
         XaSession session = connection.session();
         return plan == null
                 ? flags.haveTurnedReadOnly(session)
-                : plan.inTime(session, isForThisThread(), () -> flags.haveTurnedReadOnly(session));
+                : plan.inTime(session, () -> flags.haveTurnedReadOnly(session));
     }
 
     private <T> T call(XaSession.XaCall<T> ofDriver) throws XAException, SQLException {
@@ -72,8 +72,7 @@ record DriverVote(
         if (plan == null) {
             return ofDriver.run();
         }
-        boolean isHere = isForThisThread();
-        return plan.inTime(session, isHere, isHere ? () -> session.watched(ofDriver) : ofDriver);
+        return plan.inTime(session, isForThisThread() ? () -> session.watched(ofDriver) : ofDriver);
     }
 
     /** The server has prepared the branch, but has become read-only. See {@link ReadOnlyFlags}. */

@@ -63,9 +63,8 @@ final class MySqlDecidingCommit implements DecidingCommit {
 
     @Override
     public Result run(BranchXid xid, RowUpdate insert, VotePlan plan) throws XAException, SQLException {
-        boolean isVoter = plan.isVoter();
         try {
-            if (!plan.inTime(session, isVoter, () -> session.limitedTo(plan.timeLeft().get(), () -> insert.run(session)))) {
+            if (!plan.inTime(session, () -> session.limitedTo(plan.timeLeft().get(), () -> session.runKept(insert)))) {
                 return Result.REJECTED; // the deadline has passed, by this server's clock
             }
         } catch (SQLException e) {
@@ -73,14 +72,18 @@ final class MySqlDecidingCommit implements DecidingCommit {
             return afterFailedInsert(e);
         }
         // From here on, the branch has the log's row. If it were prepared, it would block its own decision for good.
-        var _ = plan.inTime(session, isVoter, () -> session.watched(() -> {
-            session.xa().end(xid, XAResource.TMSUCCESS);
-            return true;
-        }));
-        return plan.inTime(session, isVoter, () -> session.watched(() -> {
-            session.xa().commit(xid, true);
-            return Result.COMMITTED;
-        }));
+        var _ = plan.inTime(
+                session,
+                () -> session.watched(() -> {
+                    session.xa().end(xid, XAResource.TMSUCCESS);
+                    return true;
+                }));
+        return plan.inTime(
+                session,
+                () -> session.watched(() -> {
+                    session.xa().commit(xid, true);
+                    return Result.COMMITTED;
+                }));
     }
 
     /** A duplicate leaves a shared lock on the log's row, so that branch must not be prepared either. */

@@ -67,11 +67,10 @@ final class PostgresDecidingCommit implements DecidingCommit {
      *
      * @param check the statements of the connection's {@link PooledXa#checkedPrepare}; empty if it has none
      */
-    static DecidingCommit of(
-            XaSession session, PostgresXaResource xa, Duration idleTimeout, String check) throws SQLException {
+    static DecidingCommit of(XaSession session, PostgresXaResource xa, Duration idleTimeout, String check)
+            throws SQLException {
         List<LogLocation> logs = keepsSavepointAfterFailure(session) ? writableLogs(session) : List.of();
-        return logs.isEmpty()
-                ? NEVER : new PostgresDecidingCommit(session, xa, logs, idleTimeout, check);
+        return logs.isEmpty() ? NEVER : new PostgresDecidingCommit(session, xa, logs, idleTimeout, check);
     }
 
     /** With {@code autosave}, the driver returns to an earlier savepoint. In simple mode, it sends the commit anyway. */
@@ -107,7 +106,7 @@ final class PostgresDecidingCommit implements DecidingCommit {
     /** The branch's check precedes the insert. */
     @Override
     public Result run(BranchXid xid, RowUpdate insert, VotePlan plan) throws XAException, SQLException {
-        return plan.inTime(session, plan.isVoter(), () -> run(insert, plan.timeLeft().get()));
+        return plan.inTime(session, () -> run(insert, plan.timeLeft().get()));
     }
 
     private Result run(RowUpdate insert, Duration timeLeft) throws XAException {

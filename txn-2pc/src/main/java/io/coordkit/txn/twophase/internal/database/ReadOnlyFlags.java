@@ -1,6 +1,6 @@
 package io.coordkit.txn.twophase.internal.database;
 
-import io.coordkit.internal.sql.Statements;
+import io.coordkit.jdbc.internal.xa.XaSession;
 import java.sql.SQLException;
 import java.util.regex.Pattern;
 
@@ -16,7 +16,8 @@ final class ReadOnlyFlags {
     private static final Pattern ALL_CLEAR = Pattern.compile("(0|OFF| )+");
 
     private final String query;
-    private volatile String seen;
+    private volatile String seen = "";
+    private volatile boolean isAnySet;
 
     /**
      * @param expression see {@link #expression}
@@ -24,7 +25,7 @@ final class ReadOnlyFlags {
      */
     ReadOnlyFlags(String expression, String seen) {
         this.query = "SELECT " + expression;
-        this.seen = seen;
+        see(seen);
     }
 
     /** The SQL expression for all flags. It is a text, because newer versions of MariaDB have several read-only modes. */
@@ -33,24 +34,24 @@ final class ReadOnlyFlags {
     }
 
     /** Call this before a branch begins. Takes a round trip only if a flag was set, because it may be clear by now. */
-    void refresh(Statements sql) throws SQLException {
-        if (isAnySet()) {
-            seen = read(sql);
+    void refresh(XaSession session) throws SQLException {
+        if (isAnySet) {
+            var _ = haveTurnedReadOnly(session);
         }
     }
 
     /** Whether a flag is set, and the flags may have changed since the branch began. Takes one round trip. */
-    boolean haveTurnedReadOnly(Statements sql) throws SQLException {
-        String before = seen;
-        seen = read(sql);
-        return isAnySet() && !seen.equals(before);
+    boolean haveTurnedReadOnly(XaSession session) throws SQLException {
+        String now = session.readKept(query);
+        if (now.equals(seen)) {
+            return false;
+        }
+        see(now);
+        return isAnySet;
     }
 
-    private String read(Statements sql) throws SQLException {
-        return sql.one(row -> row.getString(1), query);
-    }
-
-    private boolean isAnySet() {
-        return !ALL_CLEAR.matcher(seen).matches();
+    private void see(String flags) {
+        seen = flags;
+        isAnySet = !ALL_CLEAR.matcher(flags).matches();
     }
 }

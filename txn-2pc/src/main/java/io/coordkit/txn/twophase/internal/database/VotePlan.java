@@ -64,15 +64,13 @@ public record VotePlan(
     }
 
     /**
-     * Makes one round trip of the vote.
-     *
-     * @param blocksCaller whether this is the caller's thread. While that is blocked in the driver, it can notice neither
-     *     its timeout nor an interrupt by itself
+     * Makes one round trip of the vote. While the caller's thread is blocked in the driver, it can notice neither its
+     * timeout nor an interrupt by itself.
      */
-    <T> T inTime(XaSession session, boolean blocksCaller, XaSession.XaCall<T> call) throws XAException, SQLException {
+    <T> T inTime(XaSession session, XaSession.XaCall<T> call) throws XAException, SQLException {
         AtomicReference<T> answer = new AtomicReference<>();
         XaSession.Calls trip = () -> answer.set(call.run());
-        if (blocksCaller) {
+        if (isVoter()) {
             session.unlessAbandoned(
                     Thread.currentThread()::isInterrupted,
                     () -> session.within(timeLeft.get().plus(AFTER_TIMEOUT), trip));
