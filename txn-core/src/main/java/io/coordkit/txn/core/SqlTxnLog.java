@@ -9,6 +9,7 @@ import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.SqlClient;
+import io.coordkit.jdbc.internal.SqlExecutor;
 import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnState;
@@ -199,8 +200,10 @@ public final class SqlTxnLog implements TransactionalLog, LogAccess.Source {
 
     private TxnRecord write(TxnProposal proposal, TxnFacts facts) {
         String what = "decision " + proposal.decision() + " of '" + proposal.gid() + "'";
-        return LogDatabase.whileLocked(
-                proposal, () -> database.ask(what, session -> table.decide(session, proposal, facts)));
+        SqlExecutor.Work<TxnRecord> insert = session -> table.decide(session, proposal, facts);
+        return table.mayBlockDump(facts)
+                ? LogDatabase.whileLocked(proposal, () -> database.askBriefly(what, insert))
+                : database.ask(what, insert);
     }
 
     @Override

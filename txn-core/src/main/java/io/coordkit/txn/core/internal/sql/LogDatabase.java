@@ -41,6 +41,7 @@ public final class LogDatabase {
     private static final int CALLS_WHILE_LOCKED = 6;
     private static final SqlRetryPolicy AFTER_CONFLICT =
             after(each -> each.isContention() || each == SqlFailureKind.DUPLICATE_KEY);
+    private static final SqlRetryPolicy BRIEFLY = AFTER_CONFLICT.atLeast(1);
     private static final SqlRetryPolicy UNLESS_LOCKED = after(SqlFailureKind.DUPLICATE_KEY::equals);
 
     private final SqlClient client;
@@ -85,6 +86,11 @@ public final class LogDatabase {
      */
     public <T> T ask(String what, SqlExecutor.Work<T> call) {
         return answer(what, () -> statements.call(AFTER_CONFLICT, call));
+    }
+
+    /** As {@link #ask}, but no attempt begins after 10 s. On an exhausted pool, ten attempts can take minutes. */
+    public <T> T askBriefly(String what, SqlExecutor.Work<T> call) {
+        return answer(what, () -> statements.call(BRIEFLY, call));
     }
 
     /** As {@link #ask}, for background work; see {@link SqlExecutor#callIdempotent}. */

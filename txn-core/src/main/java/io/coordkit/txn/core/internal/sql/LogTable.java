@@ -91,10 +91,10 @@ public final class LogTable {
 
     /**
      * Whether a dump that locks this table may be waiting for a prepared branch, which waits for this decision. Such a
-     * decision must not wait for the dump. All others simply wait.
+     * decision must not wait for the dump. All others simply wait. Never true on a server whose dumps lock no tables.
      */
-    private static boolean mayBlockDump(TxnFacts facts) {
-        return facts.kind().equals(LogRules.TWO_PHASE);
+    public boolean mayBlockDump(TxnFacts facts) {
+        return facts.kind().equals(LogRules.TWO_PHASE) && !briefInsert.equals(insert);
     }
 
     private String into() {
@@ -125,8 +125,8 @@ public final class LogTable {
                 .mapToLong(commit -> commit.deadline().toEpochMilli())
                 .min()
                 .orElseThrow();
-        StringJoiner statement = new StringJoiner(
-                "), (", insertInto(facts.stream().anyMatch(LogTable::mayBlockDump)) + " VALUES (", ")");
+        StringJoiner statement =
+                new StringJoiner("), (", insertInto(facts.stream().anyMatch(this::mayBlockDump)) + " VALUES (", ")");
         List<@Nullable Object> arguments = new ArrayList<>(List.of(earliest));
         for (int i = 0; i < commits.size(); i++) {
             statement.add(row(i == 0 ? nowIfInTime() : now));

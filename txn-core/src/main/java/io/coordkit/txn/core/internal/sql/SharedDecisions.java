@@ -1,6 +1,7 @@
 package io.coordkit.txn.core.internal.sql;
 
 import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.jdbc.internal.pool.NoConnectionException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.BranchCodec;
 import io.coordkit.txn.core.internal.CallGroups;
@@ -9,6 +10,8 @@ import io.coordkit.txn.spi.TxnFacts;
 import io.coordkit.txn.spi.TxnProposal;
 import io.coordkit.txn.spi.TxnRecord;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
 import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -34,10 +37,13 @@ public final class SharedDecisions {
     /** Keeps a statement far below the limits of servers. */
     private static final int MAX_BRANCH_BYTES = 8_192;
 
+    /** A decision that may block a dump waits at least this long for its turn. */
+    private static final Duration MIN_WAIT = Duration.ofSeconds(10);
+
     private static final Logger log = LoggerFactory.getLogger(SharedDecisions.class);
 
     private record Decision(
-            TxnProposal proposal, TxnFacts facts, Executor threads, CompletableFuture<TxnRecord> answer) {
+            TxnProposal proposal, TxnFacts facts, Executor threads, long since, CompletableFuture<TxnRecord> answer) {
         /** Returns a decision that reports this failure in place of a later one, because it may have been stored. */
         Decision inDoubtAfter(Exception lost) {
             CompletableFuture<TxnRecord> later = new CompletableFuture<>();
@@ -53,7 +59,7 @@ public final class SharedDecisions {
                 unknown.addSuppressed(failure);
                 answer.completeExceptionally(LogDatabase.hasStoredNothing(failure) ? unknown : failure);
             });
-            return new Decision(proposal, facts, threads, later);
+            return new Decision(proposal, facts, threads, since, later);
         }
     }
 
@@ -73,7 +79,7 @@ public final class SharedDecisions {
 
     /** Starts to write a decision, and returns at once. */
     public CompletionStage<TxnRecord> decide(TxnProposal proposal, TxnFacts facts, Executor threads) {
-        Decision decision = new Decision(proposal, facts, threads, new CompletableFuture<>());
+        Decision decision = new Decision(proposal, facts, threads, System.nanoTime(), new CompletableFuture<>());
         if (unanswered.incrementAndGet() > SIDE_BY_SIDE && mayShare(proposal)) {
             groups.add(decision);
         } else {
@@ -98,20 +104,40 @@ public final class SharedDecisions {
         }
     }
 
+    /**
+     * Fails a decision that may block a dump, if its turn has not come by its deadline. The dump may have exhausted the
+     * pool, and each decision in the queue would wait for the pool's whole timeout. The failure frees its branches.
+     */
+    private boolean givesUp(Decision decision) {
+        boolean isLate = System.nanoTime() - decision.since() > MIN_WAIT.toNanos()
+                && table.mayBlockDump(decision.facts())
+                && Instant.now().isAfter(decision.proposal().deadline());
+        if (isLate) {
+            String what = "The decision of '" + decision.proposal().gid() + "' has got no connection by its deadline";
+            decision.answer()
+                    .completeExceptionally(new TxnException(what, new NoConnectionException(new SQLException(what))));
+        }
+        return isLate;
+    }
+
     private void startAlone(Decision decision) {
-        if (!start(decision, () -> writeAlone(decision))) {
+        if (!givesUp(decision) && !start(decision, () -> writeAlone(decision))) {
             decision.answer().completeExceptionally(new IllegalStateException("The coordinator is closed"));
         }
     }
 
     private void writeAlone(Decision decision) {
+        if (givesUp(decision)) {
+            return;
+        }
         var _ = decision.answer()
                 .completeAsync(() -> single.apply(decision.proposal(), decision.facts()), Runnable::run);
     }
 
-    private void writeGroup(List<Decision> group) {
-        if (group.size() == 1) {
-            writeAlone(group.get(0));
+    private void writeGroup(List<Decision> waiting) {
+        List<Decision> group = waiting.stream().filter(each -> !givesUp(each)).toList();
+        if (group.size() <= 1) {
+            group.forEach(this::writeAlone);
             return;
         }
         UnaryOperator<Decision> again = UnaryOperator.identity();
