@@ -229,7 +229,9 @@ public final class SnapshotWatch {
                                 ? "the transaction belongs to a step, to local work or to a two-phase commit. "
                                 : "the transaction has written, locked rows, set a savepoint, opened a cursor or called a function. ")
                         + remedy()
-                        + (database.startsSnapshotAtFirstRead() ? ". You can also read with FOR UPDATE" : ""),
+                        + (database.startsSnapshotAtFirstRead()
+                                ? ". FOR UPDATE helps only if every read under the lock has it, also those that load associations"
+                                : ""),
                 INVALID_TRANSACTION_STATE);
     }
 }

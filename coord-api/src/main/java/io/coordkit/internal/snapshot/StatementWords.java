@@ -155,7 +155,21 @@ final class StatementWords {
     private boolean isUnknownCall(int index) {
         String name = word(index);
         boolean isName = name.length() > 1 || (!name.isEmpty() && isNamePart(name.charAt(0)));
-        return isName && (word(index - 1).equals(".") || !HarmlessCalls.contains(name, locksReadLatest));
+        return isName
+                && (word(index - 1).equals(".") || !HarmlessCalls.contains(name, locksReadLatest))
+                && !namesColumns(index + 1);
+    }
+
+    /** Whether this parenthesis is the first of {@code WITH name (columns) AS (SELECT}. */
+    private boolean namesColumns(int opening) {
+        int end = opening + 1;
+        while (end < words.size() && !word(end).equals("(") && !word(end).equals(")")) {
+            end++;
+        }
+        return word(end).equals(")")
+                && word(end + 1).equals("AS")
+                && word(end + 2).equals("(")
+                && QUERIES.contains(word(end + 3));
     }
 
     private static boolean isNamePart(char letter) {

@@ -35,6 +35,9 @@ class StatementEffectTest {
             SELECT n FROM a JOIN b ON x = y FOR UPDATE OF a, b NOWAIT | L   | LRS
             WITH c AS (SELECT n FROM a) SELECT n FROM c FOR UPDATE    | LRS | LRS
             WITH c AS (DELETE FROM a RETURNING n) SELECT n FROM c     | LRS | LRS
+            WITH c(x) AS (TABLE a), d(y, z) AS (SELECT 1, 2) TABLE c  | RS  | RS
+            SELECT n FROM f(1) AS (n INT)                             | LRS | LRS
+            SELECT AES_DECRYPT(n, ?), ST_X(POINT(0, 0)) FROM a        | RS  | LRS
             SELECT LAST_INSERT_ID()                                   | -   | LRS
             SELECT EXTRACT(YEAR FROM NOW()) FROM DUAL                 | -   | S
             SELECT nextval('s')                                       | LRS | S
