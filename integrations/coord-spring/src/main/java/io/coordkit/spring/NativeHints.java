@@ -12,6 +12,7 @@ import java.sql.ResultSet;
 import java.sql.Statement;
 import java.util.List;
 import java.util.concurrent.locks.Lock;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.AopProxyUtils;
@@ -27,6 +28,7 @@ import org.springframework.util.ClassUtils;
  * called by name.
  */
 final class NativeHints implements RuntimeHintsRegistrar {
+    private static final String COLLECTION = "org.hibernate.collection.spi.Persistent";
     private static final List<Class<?>> PROXIES = List.of(
             Connection.class,
             Statement.class,
@@ -62,6 +64,18 @@ final class NativeHints implements RuntimeHintsRegistrar {
         hints.reflection()
                 .registerTypeIfPresent(
                         classLoader, "org.mybatis.spring.SqlSessionHolder", MemberCategory.INVOKE_PUBLIC_METHODS);
+        if (ClassUtils.isPresent(COLLECTION + "Collection", classLoader)) {
+            hints.proxies().registerJdkProxy(TypeReference.of(COLLECTION + "Collection"));
+            hints.reflection()
+                    .registerType(
+                            TypeReference.of("org.hibernate.query.SelectionQuery"),
+                            MemberCategory.INVOKE_PUBLIC_METHODS);
+            for (String kind : List.of("Bag", "List", "Set", "SortedSet", "Map", "SortedMap")) {
+                Stream.of(ClassUtils.resolveClassName(COLLECTION + kind, classLoader)
+                                .getDeclaredFields())
+                        .forEach(hints.reflection()::registerField);
+            }
+        }
         if (ClassUtils.isPresent(DistributedLockProxy.DISTRIBUTED_LOCK, classLoader)) {
             hints.proxies()
                     .registerJdkProxy(

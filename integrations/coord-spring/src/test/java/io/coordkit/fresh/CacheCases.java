@@ -9,11 +9,9 @@ import io.coordkit.fresh.Rows.CachedCart;
 import io.coordkit.fresh.Rows.Cart;
 import io.coordkit.fresh.Rows.Line;
 import io.coordkit.fresh.Rows.Stock;
-import io.coordkit.fresh.Rows.Versioned;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import io.coordkit.txn.Tcc;
-import jakarta.persistence.EntityManager;
 import jakarta.persistence.LockModeType;
 import java.time.Duration;
 import java.util.List;
@@ -30,17 +28,11 @@ import org.apache.ibatis.annotations.Select;
 import org.hibernate.SessionFactory;
 import org.hibernate.stat.Statistics;
 import org.junit.jupiter.api.Assumptions;
-import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.springframework.dao.OptimisticLockingFailureException;
-import org.springframework.transaction.annotation.Isolation;
 
 /** The caches of Hibernate and MyBatis serve nothing older than a lock. */
-abstract class CacheCases {
-    private final Store store;
-    private final EntityManager entities;
-    private final boolean isPostgreSql;
-
+abstract class CacheCases extends JpaCases {
     @CacheNamespace
     interface CachedMapper {
         @Select("SELECT total FROM cart WHERE id = #{id}")
@@ -52,31 +44,7 @@ abstract class CacheCases {
     }
 
     CacheCases(Store store, boolean isPostgreSql) {
-        this.store = store;
-        this.entities = store.entities;
-        this.isPostgreSql = isPostgreSql;
-    }
-
-    @BeforeEach
-    void reset() {
-        store.reset();
-        entities.getEntityManagerFactory().getCache().evictAll();
-    }
-
-    private void tx(Runnable work) {
-        Store.run(store.jpaManager(), settings -> {}, work);
-    }
-
-    /** Runs a transaction whose snapshot cannot be renewed. */
-    private void afterWrite(Runnable work) {
-        Store.run(store.jpaManager(), settings -> settings.setIsolationLevel(Isolation.REPEATABLE_READ.value()), () -> {
-            store.jdbc.update("INSERT INTO purchase (buyer) VALUES (1)");
-            work.run();
-        });
-    }
-
-    private void locked(Runnable work) {
-        store.locked(Store.Api.LOCK_CLIENT, BOOK, work);
+        super(store, isPostgreSql);
     }
 
     @Test
@@ -154,16 +122,6 @@ abstract class CacheCases {
                 }))
                 .isInstanceOf(OptimisticLockingFailureException.class)
                 .hasMessageContainingAll("Stock", "row:9");
-    }
-
-    @Test
-    void versionedEntity_isNotReloaded_soItsConflictShows() {
-        assertThatThrownBy(() -> tx(() -> {
-                    Versioned book = entities.find(Versioned.class, BOOK);
-                    store.elsewhere.update("UPDATE stock SET n = 5, version = 1");
-                    locked(() -> book.n = 7);
-                }))
-                .isInstanceOf(OptimisticLockingFailureException.class);
     }
 
     @Test

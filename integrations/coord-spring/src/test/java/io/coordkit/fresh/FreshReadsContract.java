@@ -58,7 +58,14 @@ abstract class FreshReadsContract {
     @Nested
     class Caches extends CacheCases {
         Caches() {
-            super(store, isPostgreSql());
+            super(FreshReadsContract.this.store, isPostgreSql());
+        }
+    }
+
+    @Nested
+    class Reloads extends ReloadCases {
+        Reloads() {
+            super(FreshReadsContract.this.store, isPostgreSql());
         }
     }
 

@@ -24,12 +24,20 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.hibernate.annotations.Cache;
 import org.hibernate.annotations.CacheConcurrencyStrategy;
+import org.hibernate.annotations.Immutable;
 import org.jspecify.annotations.Nullable;
 
 /** The tables and entities of the {@link Store}. */
 final class Rows {
     static final List<String> NAMES = Stream.of(
-                    Stock.class, Versioned.class, Purchase.class, Cart.class, Line.class, CachedCart.class)
+                    Stock.class,
+                    Versioned.class,
+                    Purchase.class,
+                    Cart.class,
+                    Line.class,
+                    CachedCart.class,
+                    StockView.class,
+                    EagerLine.class)
             .map(Class::getName)
             .toList();
 
@@ -84,6 +92,16 @@ final class Rows {
 
         @Version
         int version;
+    }
+
+    @Entity(name = "StockView")
+    @Table(name = "stock")
+    @Immutable
+    static class StockView {
+        @Id
+        int id;
+
+        int n;
     }
 
     @Entity(name = "Purchase")
@@ -142,6 +160,18 @@ final class Rows {
             this.id = id;
             this.cart = cart;
         }
+    }
+
+    @Entity(name = "EagerLine")
+    @Table(name = "line")
+    static class EagerLine {
+        @Id
+        int id;
+
+        @ManyToOne
+        @JoinColumn(name = "cart_id")
+        @Nullable
+        Cart cart;
     }
 
     @Entity(name = "CachedCart")

@@ -75,7 +75,12 @@ final class Store implements AutoCloseable {
             LocalContainerEntityManagerFactoryBean unit = new LocalContainerEntityManagerFactoryBean();
             unit.setDataSource(pool);
             unit.setManagedTypes(PersistenceManagedTypes.of(Rows.NAMES.toArray(String[]::new)));
-            unit.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+            HibernateJpaVendorAdapter hibernate = new HibernateJpaVendorAdapter();
+            String version = new JdbcTemplate(pool).queryForObject("SELECT VERSION()", String.class);
+            if (String.valueOf(version).contains("MariaDB")) { // MySQL's driver hides that from Hibernate
+                hibernate.setDatabasePlatform("org.hibernate.dialect.MariaDBDialect");
+            }
+            unit.setJpaVendorAdapter(hibernate);
             unit.setJpaPropertyMap(Map.of(
                     "hibernate.generate_statistics", "true",
                     "hibernate.session.events.log", "false",

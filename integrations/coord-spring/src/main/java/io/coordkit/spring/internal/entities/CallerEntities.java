@@ -6,6 +6,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Queue;
 import java.util.Set;
+import org.hibernate.LockMode;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -152,7 +153,8 @@ public final class CallerEntities {
         Set<Object> deleted = EntityCopy.identitySet();
         while (!outdated.isEmpty()) {
             EntityCopy copy = outdated.element(); // stays in the queue if this fails
-            if (!copy.refresh(writes, isCommitted, withCollections || writes.includesCollectionsOf(copy.key()))) {
+            if (!copy.refresh(
+                    writes, isCommitted, withCollections || writes.includesCollectionsOf(copy.key()), LockMode.NONE)) {
                 deleted.add(copy.entity);
             }
             outdated.remove();

@@ -1,6 +1,5 @@
 package io.coordkit.spring.internal.entities;
 
-import jakarta.persistence.LockModeType;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -16,6 +15,7 @@ import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
 import org.hibernate.Session;
 import org.hibernate.collection.spi.PersistentCollection;
+import org.hibernate.engine.spi.CollectionEntry;
 import org.hibernate.engine.spi.CollectionKey;
 import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.SessionImplementor;
@@ -57,15 +57,17 @@ final class CurrentRows implements AutoCloseable {
         return rows.stream().map(row -> values(type, row)).toList();
     }
 
-    /** Compares by a locking read, which does not use the snapshot. */
-    boolean differsLocked(Object entity, EntityEntry entry) {
+    /** As {@link #changes}, by a locking read, which does not use the snapshot. Null if the row is gone. */
+    int @Nullable [] lockedChanges(Object entity, EntityEntry entry, LockMode mode) {
         EntityPersister type = entry.getPersister();
-        Object[] row = values(type, type.load(entry.getId(), null, LockMode.PESSIMISTIC_WRITE, reader));
-        return row == null || changes(entity, entry, row).findAny().isPresent();
+        Object[] row = values(type, LockingReads.load(reader, type, entry.getId(), null, mode));
+        return row == null ? null : changes(entity, entry, row).toArray();
     }
 
-    boolean differsLocked(CollectionPersister role, PersistentCollection<?> collection) {
-        return !outdated(role, List.of(collection), true).isEmpty();
+    boolean differsLocked(PersistentCollection<?> collection) {
+        CollectionEntry known = session.getPersistenceContextInternal().getCollectionEntry(collection);
+        CollectionPersister role = known == null ? null : known.getLoadedPersister();
+        return role != null && !outdated(role, List.of(collection), true).isEmpty();
     }
 
     private static Object @Nullable [] values(EntityPersister type, @Nullable Object row) {
@@ -108,7 +110,7 @@ final class CurrentRows implements AutoCloseable {
         for (int from = 0; from < ids.size(); from += BATCH_SIZE) {
             var query = reader.createSelectionQuery(hql, Object.class)
                     .setParameterList("ids", ids.subList(from, Math.min(ids.size(), from + BATCH_SIZE)));
-            (locks ? query.setLockMode(LockModeType.PESSIMISTIC_WRITE) : query).getResultList();
+            (locks ? LockingReads.withJoins(query) : query).getResultList();
         }
         return all.stream()
                 .filter(each -> !contents(role, loadedOf(each)).equals(contents(role, rowsOf(role, each))))

@@ -2,7 +2,6 @@ package io.coordkit.spring.internal.entities;
 
 import io.coordkit.internal.snapshot.SnapshotWatch;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -17,6 +16,7 @@ import org.hibernate.engine.spi.Status;
 import org.hibernate.persister.collection.CollectionPersister;
 import org.hibernate.persister.entity.EntityPersister;
 import org.jspecify.annotations.Nullable;
+import org.springframework.orm.ObjectOptimisticLockingFailureException;
 
 /**
  * Brings the entities and collections of a session up to date at a new lock. One query for each type and each
@@ -54,13 +54,21 @@ public final class EntitiesAtLock {
                 session.getJdbcCoordinator().getLogicalConnection().isPhysicallyConnected();
         // A callback of an entity may take a lock while Hibernate iterates over the session.
         boolean isBusy = context.isFlushing() || !context.isLoadFinished() || context.getCascadeLevel() > 0;
-        if (isBusy || !session.doReturningWork(SnapshotWatch::readsLatest)) {
-            markAll();
-        } else {
-            reloadChanged();
-        }
-        if (!wasConnected) {
-            ViewSessions.returnIfIdle(session);
+        try {
+            if (isBusy || !session.doReturningWork(SnapshotWatch::readsLatest)) {
+                markAll();
+            } else {
+                reloadChanged();
+            }
+        } catch (ObjectOptimisticLockingFailureException conflict) {
+            if (!session.isTransactionInProgress()) {
+                session.clear(); // as Spring does at a rollback, so that a retry in the same request can succeed
+            }
+            throw conflict;
+        } finally {
+            if (!wasConnected) {
+                ViewSessions.returnIfIdle(session);
+            }
         }
     }
 
@@ -69,8 +77,6 @@ public final class EntitiesAtLock {
             EntityEntry entry = each.getValue();
             // A row that the transaction has written or locked cannot have changed.
             if (isLoaded(entry)
-                    && entry.getPersister().isMutable()
-                    && !detectsConflicts(entry.getPersister())
                     && !entry.getLockMode().greaterThan(LockMode.READ)
                     && Hibernate.isInitialized(each.getKey())) {
                 entities.computeIfAbsent(entry.getPersister(), type -> new ArrayList<>())
@@ -85,8 +91,7 @@ public final class EntitiesAtLock {
                             && owner != null
                             && isLoaded(owner)
                             && !isInsertedNow(owner, collection)
-                            && collection.wasInitialized()
-                            && (role.isInverse() || !detectsConflicts(owner.getPersister()))) {
+                            && collection.wasInitialized()) {
                         collections
                                 .computeIfAbsent(role, same -> new ArrayList<>())
                                 .add(collection);
@@ -103,11 +108,6 @@ public final class EntitiesAtLock {
     /** Nobody else can see such an owner, so nobody has changed its collection. */
     private static boolean isInsertedNow(EntityEntry owner, PersistentCollection<?> collection) {
         return collection.isDirectlyAccessible() && owner.getLockMode() == LockMode.WRITE;
-    }
-
-    /** A reload would hide a conflict from optimistic locking. That does not cover inverse collections. */
-    private static boolean detectsConflicts(EntityPersister type) {
-        return type.isVersioned() || type.optimisticLockStyle().isAllOrDirty();
     }
 
     private void reloadChanged() {
@@ -129,7 +129,7 @@ public final class EntitiesAtLock {
             });
             collections.forEach((role, all) -> outdated.addAll(rows.outdated(role, all, false)));
         }
-        InPlaceReload.entities(session, changed);
+        InPlaceReload.entities(session, changed, LockMode.NONE);
         for (PersistentCollection<?> each : outdated) {
             if (!InPlaceReload.collection(session, each)) {
                 mark(each.getOwner()).add(each);
@@ -145,8 +145,16 @@ public final class EntitiesAtLock {
             return false;
         }
         int[] theirs = rows.changes(entity, entry, row).toArray();
-        if (theirs.length > 0
-                && PropertyChanges.unsaved(session, entity, entry).anyMatch(i -> Arrays.binarySearch(theirs, i) >= 0)) {
+        if (InPlaceReload.hidesConflict(entry, theirs)) {
+            throw new ObjectOptimisticLockingFailureException(
+                    entry.getEntityName(),
+                    entry.getId(),
+                    entry.getEntityName() + " was loaded before lock '" + lock + "', and its row has changed since."
+                            + " A reload would hide that conflict from optimistic locking. Retry the transaction, or"
+                            + " load the entity only under the lock",
+                    null);
+        }
+        if (InPlaceReload.losesChange(session, entity, entry, theirs)) {
             mark(entity).rowMayDiffer();
             return false;
         }

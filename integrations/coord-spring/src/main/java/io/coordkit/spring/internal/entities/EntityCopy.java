@@ -166,7 +166,7 @@ final class EntityCopy {
      * @param withCollections whether all loaded collections are out of date
      * @return false if the row is gone. The entity is detached then. After an exception, call {@link #detach}
      */
-    boolean refresh(EntityWrites writes, boolean isCommitted, boolean withCollections) {
+    boolean refresh(EntityWrites writes, boolean isCommitted, boolean withCollections, LockMode mode) {
         Object proxy = context.getProxy(key());
         Object[] values = type.getValues(entity);
         int[] changed = isCommitted ? unsaved().toArray() : new int[0];
@@ -187,7 +187,8 @@ final class EntityCopy {
         outdated.forEach(this::detachCollection);
         detachRow();
         forgetLazyProperties();
-        if (type.load(entry.getId(), entity, LockMode.NONE, session) == null) { // deleted, or hidden by a restriction
+        if (LockingReads.load(session, type, entry.getId(), entity, mode)
+                == null) { // deleted, or hidden by a restriction
             Object[] written = isOnlyChanged ? entry.getLoadedState() : writes.lastState(key());
             if (written == null || !isCommitted) {
                 detach();

@@ -71,7 +71,7 @@ final class EntityStates {
     static void keepOptimisticLock(SessionImplementor session, Object entity, EntityEntry old, int[] changed) {
         EntityEntry reloaded = session.getPersistenceContextInternal().getEntry(entity);
         var style = old.getPersister().optimisticLockStyle();
-        if (old.getPersister().isVersioned()) {
+        if (old.getPersister().isVersioned() && !reloaded.isReadOnly()) {
             reloaded.forceLocked(entity, old.getVersion());
         } else if (style.isAllOrDirty()
                 && PropertyChanges.unsaved(session, entity, reloaded).findAny().isPresent()) {

@@ -6,10 +6,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import org.hibernate.Hibernate;
+import org.hibernate.LockMode;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.collection.spi.PersistentIdentifierBag;
 import org.hibernate.engine.spi.CollectionEntry;
 import org.hibernate.engine.spi.CollectionKey;
+import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SessionImplementor;
 import org.hibernate.persister.collection.CollectionPersister;
@@ -22,8 +24,33 @@ import org.jspecify.annotations.Nullable;
 final class InPlaceReload {
     private InPlaceReload() {}
 
+    /**
+     * Whether optimistic locking would report the row's changes. After a reload, it would miss that the caller sets
+     * the value that the row has by now, as two buyers do who both count down from 10.
+     *
+     * @param theirs the sorted indexes of the properties that the row has changed
+     */
+    static boolean hidesConflict(EntityEntry entry, int[] theirs) {
+        EntityPersister type = entry.getPersister();
+        if (theirs.length == 0 || entry.isReadOnly()) {
+            return false;
+        }
+        return type.isVersioned()
+                ? Arrays.binarySearch(
+                                theirs,
+                                type.getVersionMapping().getVersionAttribute().getStateArrayPosition())
+                        >= 0
+                : type.optimisticLockStyle().isAllOrDirty();
+    }
+
+    /** Whether the caller has an unsaved change of a property that the row has changed too. */
+    static boolean losesChange(SessionImplementor session, Object entity, EntityEntry entry, int[] theirs) {
+        return theirs.length > 0
+                && PropertyChanges.unsaved(session, entity, entry).anyMatch(i -> Arrays.binarySearch(theirs, i) >= 0);
+    }
+
     /** Keeps the caller's unsaved changes. The rows must not have changed the same properties. */
-    static void entities(SessionImplementor session, List<Object> entities) {
+    static void entities(SessionImplementor session, List<Object> entities, LockMode mode) {
         if (entities.isEmpty()) {
             return;
         }
@@ -34,7 +61,7 @@ final class InPlaceReload {
                 if (chosen.contains(copy.entity)) {
                     EntityPersister type = session.getEntityPersister(null, copy.entity);
                     Object[] before = type.getValues(copy.entity);
-                    copy.refresh(none, true, false);
+                    copy.refresh(none, true, false, mode);
                     Object[] after = type.getValues(copy.entity);
                     for (int i = 0; i < before.length; i++) {
                         if (takesOver(session, type.getPropertyTypes()[i], before[i], after[i])) {
@@ -66,7 +93,7 @@ final class InPlaceReload {
         }
     }
 
-    /** Returns false if the collection has unsaved changes, or cannot take other elements. */
+    /** Returns false if the collection has unsaved changes that it would lose, or cannot take other elements. */
     @SuppressWarnings("removal") // Hibernate 7 still has the collection's type
     static boolean collection(SessionImplementor session, PersistentCollection<?> old) {
         PersistenceContext context = session.getPersistenceContextInternal();
@@ -75,9 +102,15 @@ final class InPlaceReload {
             return true;
         }
         CollectionPersister role = known.getLoadedPersister();
-        if (EntityCopy.isChanged(old, known) || role.isArray() || old instanceof PersistentIdentifierBag) {
+        // The rows of an inverse collection are those of its elements, so the changes of both sides can stay.
+        boolean merges = EntityCopy.isChanged(old, known);
+        if ((merges && (!role.isInverse() || role.hasIndex()))
+                || role.isArray()
+                || old instanceof PersistentIdentifierBag) {
             return false;
         }
+        List<?> loaded = EntityCopy.elements(old.getStoredSnapshot()).toList();
+        List<?> mine = EntityCopy.elements(old).toList();
         CollectionKey key = new CollectionKey(role, known.getLoadedKey());
         context.removeCollectionByKey(key);
         var fresh = (PersistentCollection<?>)
@@ -85,7 +118,7 @@ final class InPlaceReload {
         try {
             Hibernate.initialize(fresh);
             if (!isAlike(old, fresh)) { // the session's filters may hide the difference
-                refill(old, fresh);
+                FormerElements.swap(session, old, fresh);
             }
         } finally {
             context.removeCollectionEntry(fresh);
@@ -94,7 +127,25 @@ final class InPlaceReload {
         }
         known.postInitialize(old, session);
         old.postAction();
+        if (merges) {
+            reapply(loaded, mine, (Collection<?>) old);
+        }
         return true;
+    }
+
+    @SuppressWarnings("unchecked") // all have the same type of elements
+    private static void reapply(List<?> loaded, List<?> mine, Collection<?> reloaded) {
+        reloaded.removeIf(without(loaded, mine)::contains);
+        Set<Object> added = without(mine, loaded);
+        reloaded.forEach(added::remove);
+        mine.stream().filter(added::contains).forEach(((Collection<Object>) reloaded)::add);
+    }
+
+    private static Set<Object> without(List<?> all, List<?> others) {
+        Set<Object> rest = EntityCopy.identitySet();
+        rest.addAll(all);
+        others.forEach(rest::remove);
+        return rest;
     }
 
     /** A bag's own {@code equals} compares only the identity. */
