@@ -88,6 +88,7 @@ class UnlockInTransactionTest {
         return other.get();
     }
 
+    @SuppressWarnings("LockNotBeforeTry") // nothing runs in between
     private static void lockAndUnlock(Lock lock) {
         lock.lock();
         lock.unlock();

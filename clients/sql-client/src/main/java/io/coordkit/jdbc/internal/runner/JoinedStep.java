@@ -3,6 +3,7 @@ package io.coordkit.jdbc.internal.runner;
 import io.coordkit.internal.framework.JoiningSource;
 import io.coordkit.internal.framework.OwnTransaction;
 import java.sql.Connection;
+import java.util.Objects;
 import java.util.Optional;
 import javax.sql.DataSource;
 
@@ -19,9 +20,10 @@ final class JoinedStep extends OwnTransaction {
         this.connections = new JoinedConnections(local.connection(), name(), this::fail);
     }
 
+    /** A proxy that passes {@code equals} on to its pool does not equal itself. */
     @Override
     public Optional<Connection> connection(DataSource source) {
-        return onlyConnection().filter(_ -> pool.equals(JoiningSource.poolOf(source)));
+        return onlyConnection().filter(_ -> Objects.equals(pool, JoiningSource.poolOf(source)));
     }
 
     @Override

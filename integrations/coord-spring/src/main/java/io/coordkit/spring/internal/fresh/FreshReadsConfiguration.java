@@ -14,7 +14,7 @@ public class FreshReadsConfiguration {
 
     @Bean
     @Role(BeanDefinition.ROLE_INFRASTRUCTURE)
-    static FreshReadsPostProcessor coordkitFreshReads(ConfigurableListableBeanFactory beans) {
+    static FreshReadsPostProcessor coordkitLockedFreshReads(ConfigurableListableBeanFactory beans) {
         return new FreshReadsPostProcessor(beans);
     }
 }
