@@ -73,6 +73,7 @@ class InDoubtEndCommandTest {
     private static TxnShop configure(TxnShop shop, String log, String orders) {
         return shop.with("two-phase", log)
                 .set("two-phase.databases.orders.jdbc-url", orders)
+                .set("two-phase.keep-locks", "false") // MariaDB would prepare only after the slow participant
                 .set("two-phase.lease", "PT2M")
                 .set("two-phase.scan-every", "PT0.1S");
     }
