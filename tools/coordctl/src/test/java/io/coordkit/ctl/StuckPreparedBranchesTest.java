@@ -57,6 +57,7 @@ class StuckPreparedBranchesTest {
             Coordkit kit = new TxnShop()
                     .with("two-phase", arguments[0])
                     .set("two-phase.databases.orders.jdbc-url", arguments[1])
+                    .set("two-phase.keep-locks", "false") // MariaDB would prepare only after that vote
                     .set("two-phase.lease", "PT2M")
                     .set("two-phase.scan-every", "PT1H")
                     .start();
