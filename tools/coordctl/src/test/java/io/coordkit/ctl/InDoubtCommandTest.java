@@ -38,7 +38,10 @@ import org.junit.jupiter.params.provider.EnumSource;
 class InDoubtCommandTest {
     private final String gid = "move-" + UUID.randomUUID();
     private final String log = Store.H2.create();
-    private final TxnShop shop = new TxnShop().with("two-phase", log).set("two-phase.lease", "PT2M");
+    private final TxnShop shop = new TxnShop()
+            .with("two-phase", log)
+            .set("two-phase.keep-locks", "false") // MariaDB would prepare only after the slow participant
+            .set("two-phase.lease", "PT2M");
 
     private void database(String name, String url) throws SQLException {
         execute(url, "CREATE TABLE item (id INT PRIMARY KEY)");
