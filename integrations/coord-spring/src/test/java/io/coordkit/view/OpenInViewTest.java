@@ -34,8 +34,8 @@ import org.springframework.context.annotation.Import;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.transaction.PlatformTransactionManager;
-import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.support.DefaultTransactionDefinition;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 
 /** A request has its own entity manager. The pool has one connection, which the request and the steps both need. */
@@ -145,7 +145,10 @@ class OpenInViewTest {
     @Test
     void aTransactionOrAnOpenStream_keepsItsConnection() throws Exception {
         PlatformTransactionManager manager = bean(PlatformTransactionManager.class);
-        TransactionStatus transaction = manager.getTransaction(TransactionDefinition.withDefaults());
+        // A transaction that writes would need the log in its own database.
+        var readOnly = new DefaultTransactionDefinition();
+        readOnly.setReadOnly(true);
+        TransactionStatus transaction = manager.getTransaction(readOnly);
         try {
             assertThat(tcc.begin(gid).run(tx -> hasConnection()).orElseThrow()).isTrue();
         } finally {
