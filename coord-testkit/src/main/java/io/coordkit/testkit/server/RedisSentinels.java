@@ -36,7 +36,7 @@ public final class RedisSentinels implements TestService {
     }
 
     /**
-     * Starts six servers. Returns when the sentinels know all of them and the replicas follow the primary.
+     * Starts six servers. Returns when the sentinels reach all of them and the replicas follow the primary.
      *
      * @throws IllegalStateException if that takes too long
      */
@@ -128,9 +128,15 @@ public final class RedisSentinels implements TestService {
         boolean followed = servers.stream()
                 .skip(1)
                 .allMatch(replica -> replica.info("master_link_status").equals("up"));
-        return followed
-                && sentinels.stream()
-                        .allMatch(sentinel -> sentinel.info("master0").endsWith("slaves=2,sentinels=3"));
+        return followed && sentinels.stream().allMatch(RedisSentinels::reachesAll);
+    }
+
+    /** A sentinel counts a peer before it has connected to it. Until then, clients such as Redisson ignore that peer. */
+    private static boolean reachesAll(RedisServer sentinel) {
+        return sentinel.info("master0").endsWith("slaves=2,sentinels=3")
+                && Stream.of("SENTINELS", "REPLICAS")
+                        .map(peers -> sentinel.command("SENTINEL", peers, MASTER_NAME))
+                        .noneMatch(peers -> peers.contains("disconnected") || peers.contains("s_down"));
     }
 
     /** The URI, for example {@code redis+sentinel://127.0.0.1:12001,127.0.0.1:12002,127.0.0.1:12003/coordkit}. */
