@@ -18,7 +18,7 @@ import org.junit.jupiter.api.function.Executable;
 
 /** Narayana, Agroal and Hibernate, connected as in Quarkus. */
 final class JtaApplication implements AutoCloseable {
-    static final TransactionManager MANAGER = manager();
+    static final TransactionManager MANAGER = Narayana.manager();
     static final TransactionSynchronizationRegistry REGISTRY = new TransactionSynchronizationRegistryImple();
 
     final AgroalDataSource pool;
@@ -49,15 +49,6 @@ final class JtaApplication implements AutoCloseable {
         public void registerSynchronization(Synchronization flush) {
             REGISTRY.registerInterposedSynchronization(flush);
         }
-    }
-
-    private static TransactionManager manager() {
-        System.setProperty("ObjectStoreEnvironmentBean.objectStoreDir", "target/narayana");
-        System.setProperty("CoordinatorEnvironmentBean.transactionStatusManagerEnable", "false");
-        System.setProperty(
-                "CoreEnvironmentBean.processImplementationClassName",
-                "com.arjuna.ats.internal.arjuna.utils.UuidProcessId");
-        return com.arjuna.ats.jta.TransactionManager.transactionManager();
     }
 
     private static AgroalDataSource pool(String url, boolean isXa) {
