@@ -38,7 +38,10 @@ final class KeptLocks {
             kept = closing.reenter();
         } catch (LockLostException lost) {
             transaction.beforeCommit(() -> {
-                throw new LockLostException(lost.lockName(), "lost before the commit of its transaction", lost);
+                throw new LockLostException(
+                        lost.lockName(),
+                        "lost before the commit of its transaction, which is rolled back. Run the transaction again. If the lock has a lease, make it as long as the whole transaction",
+                        lost);
             });
             return;
         } catch (IllegalStateException closedMeanwhile) {

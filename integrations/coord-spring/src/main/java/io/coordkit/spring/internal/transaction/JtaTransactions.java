@@ -75,7 +75,9 @@ final class JtaTransactions {
             connection.createStatement().close(); // some pools enlist only now
             return connection.getAutoCommit() ? Optional.empty() : Optional.of(connection);
         } catch (SQLException e) {
-            throw new CannotGetJdbcConnectionException("The JTA transaction got no connection", e);
+            throw new CannotGetJdbcConnectionException(
+                    "The JTA transaction got no connection. Check that the database is up, that the pool is large enough, and that the transaction has not timed out",
+                    e);
         }
     }
 

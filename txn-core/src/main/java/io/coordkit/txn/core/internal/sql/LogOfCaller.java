@@ -48,7 +48,7 @@ public final class LogOfCaller {
         } catch (SQLException e) {
             throw new TxnException(
                     "The connection of the caller's transaction has failed: " + SqlFailureKind.reason(e)
-                            + ". No participant was called",
+                            + ". No participant was called, so run the caller's transaction again when the database answers",
                     e);
         }
     }
