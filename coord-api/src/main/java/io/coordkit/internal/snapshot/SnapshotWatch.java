@@ -14,6 +14,7 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps code under a lock from reading a snapshot that is older than the lock, in a writing transaction under
@@ -33,6 +34,7 @@ public final class SnapshotWatch {
     private static final String IN_XA = "XAE07";
 
     private final TransactionHistory history = new TransactionHistory();
+    private final ChangeChecks changeChecks = new ChangeChecks();
     private final BooleanSupplier isReadOnly;
     private final boolean isLent;
     private final SessionIsolation isolation;
@@ -100,6 +102,13 @@ public final class SnapshotWatch {
                 || connection.unwrap(SnapshotConnection.class).readsLatest();
     }
 
+    /** Runs the check until the transaction ends, unless it has an equal one. Does nothing on an unwatched connection. */
+    public static void add(Connection connection, ChangeCheck check) throws SQLException {
+        if (connection.isWrapperFor(SnapshotConnection.class)) {
+            connection.unwrap(SnapshotConnection.class).watch().changeChecks.add(check);
+        }
+    }
+
     /** Whether a wrapper that hides its connection must still let it be unwrapped to this type. */
     public static boolean isOwnType(Class<?> type) {
         return type == SnapshotConnection.class;
@@ -129,6 +138,11 @@ public final class SnapshotWatch {
         }
     }
 
+    /** See {@link ChangeChecks#before}. */
+    Runnable beforeChange(@Nullable String sql) {
+        return changeChecks.before(sql);
+    }
+
     /** Call this before anything but a statement makes a commit unsafe. */
     void beforeTrace(SnapshotConnection connection) throws SQLException {
         if (newerLock().isPresent() && classify(connection)) {
@@ -146,6 +160,7 @@ public final class SnapshotWatch {
     void afterEnd(boolean isBeginning) {
         history.dropNotes();
         history.forgetTransaction();
+        changeChecks.clear();
         seesBeginning |= isBeginning;
     }
 
@@ -155,7 +170,9 @@ public final class SnapshotWatch {
 
     private Optional<String> newerLock() {
         OptionalLong snapshot = history.snapshot();
-        return snapshot.isEmpty() ? Optional.empty() : LocksInUse.grantedAfter(snapshot.getAsLong());
+        return snapshot.isEmpty() || ChangeChecks.areRunning()
+                ? Optional.empty()
+                : LocksInUse.grantedAfter(snapshot.getAsLong());
     }
 
     /** Returns false for a database whose snapshots are unknown. */

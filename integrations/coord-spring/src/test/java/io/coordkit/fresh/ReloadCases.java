@@ -4,6 +4,8 @@ import static io.coordkit.fresh.Caller.BOOK;
 import static jakarta.persistence.LockModeType.PESSIMISTIC_WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
+import static org.assertj.core.api.InstanceOfAssertFactories.THROWABLE;
 import static org.junit.jupiter.api.Assumptions.assumingThat;
 
 import io.coordkit.fresh.Rows.Cart;
@@ -44,6 +46,55 @@ abstract class ReloadCases extends JpaCases {
     @Test
     void oldSnapshot_lockOfAnEntity_reloadsIt() {
         assertReloadedBy(book -> entities.lock(book, PESSIMISTIC_WRITE));
+    }
+
+    @Test
+    void oldSnapshot_statementThatChangesTheRowOfAnOldEntity_isRejected_evenIfTheExceptionIsCaught() {
+        List<Runnable> sales = List.of(
+                () -> new Data.WithJpa(entities).decrement(BOOK),
+                () -> new Data.WithJdbc(store.jdbc).decrement(BOOK),
+                () -> store.myBatis.getMapper(Data.WithMyBatis.class).decrement(BOOK),
+                () -> store.jdbc.batchUpdate("UPDATE stock SET n = n - 1 WHERE id = " + BOOK),
+                () -> store.jdbc.update("DELETE FROM stock WHERE id = " + BOOK));
+        for (Runnable sale : sales) {
+            List<Throwable> caught = new ArrayList<>();
+
+            Throwable atCommit = catchThrowable(() -> afterWrite(() -> {
+                Stock book = entities.find(Stock.class, BOOK);
+                locked(() -> {
+                    if (book.n > 0) {
+                        caught.add(catchThrowable(sale::run));
+                    }
+                });
+            }));
+
+            assertThat(caught)
+                    .singleElement(THROWABLE)
+                    .hasStackTraceContaining("under lock 'row:9' is rejected")
+                    .hasStackTraceContaining("READ_COMMITTED");
+            assertThat(store.sold(BOOK)).isZero();
+            assumingThat(!isPostgreSql, () -> assertThat(atCommit).isNotNull()); // PostgreSQL never gets the statement
+        }
+    }
+
+    @Test
+    void oldSnapshot_statement_mayChangeOtherRows_aReloadedRow_andAnyRowAfterTheUnlock() {
+        Data db = new Data.WithJpa(entities);
+        assumingThat(!isPostgreSql, () -> {
+            afterWrite(() -> {
+                entities.find(Stock.class, 1);
+                entities.find(Stock.class, BOOK);
+                db.decrement(1);
+                locked(() -> {
+                    db.decrement(2);
+                    entities.find(Stock.class, BOOK, PESSIMISTIC_WRITE);
+                    db.decrement(BOOK);
+                });
+                db.decrement(1);
+            });
+
+            assertThat(List.of(store.sold(1), store.sold(2), store.sold(BOOK))).containsExactly(2, 1, 1);
+        });
     }
 
     /** On PostgreSQL, a locking read uses the snapshot too. */

@@ -162,6 +162,7 @@ public final class EntitiesAtLock {
     }
 
     private void markAll() {
+        session.doWork(connection -> SnapshotWatch.add(connection, new OutdatedRows(session)));
         entities.values().forEach(all -> all.forEach(each -> mark(each).rowMayDiffer()));
         collections
                 .values()

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
 /**
  * The mark of an entity that could not be reloaded at a lock: its snapshot is too old, or the caller and the row have
  * changed the same property. Under that lock, a locking read reloads it, and a plain {@code find} does not return it.
- * Before Hibernate writes it, a locking read compares it with its row. The mark lives in Hibernate's entry, so a refresh
- * or a detach removes it. Not thread-safe.
+ * Before Hibernate writes it, a locking read compares it with its row. {@link OutdatedRows} guards against other writes.
+ * The mark lives in Hibernate's entry, so a refresh or a detach removes it. Not thread-safe.
  */
 final class OutdatedEntity implements EntityEntryExtraState {
     private final Set<PersistentCollection<?>> collections = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -75,6 +75,14 @@ final class OutdatedEntity implements EntityEntryExtraState {
         collections.add(collection);
     }
 
+    String lock() {
+        return lock;
+    }
+
+    boolean hasOldRowUnderLock() {
+        return rowMayDiffer && lockInUse().isPresent();
+    }
+
     private boolean isOutdated() {
         return rowMayDiffer || !collections.isEmpty();
     }
@@ -101,7 +109,7 @@ final class OutdatedEntity implements EntityEntryExtraState {
 
     /** Hibernate keeps the old values of a loaded entity when it locks its row. */
     void afterRowLock(SessionImplementor session, Object entity, EntityEntry entry) {
-        if (rowMayDiffer && lockInUse().isPresent()) {
+        if (hasOldRowUnderLock()) {
             reloadLocked(session, entity, entry);
         }
     }
