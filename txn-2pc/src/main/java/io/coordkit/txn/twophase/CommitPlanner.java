@@ -89,7 +89,10 @@ record CommitPlanner(
         DecisionWriter<T> writer = withWork == null ? coordinator.writerInLog() : withWork;
         LocatedLog toLock = located != null && late.mayBeInDatabaseOf(located, tx.timeLeft()) ? located : null;
         return new CommitPlan.PrepareAll<>(
-                all, votesLate || toLock != null ? coordinator.writerInOrder(late.ids(), toLock, writer) : writer);
+                all,
+                votesLate || toLock != null
+                        ? coordinator.writerInOrder(late.ids(located, tx.timeLeft()), toLock, writer)
+                        : writer);
     }
 
     /** Returns false if the branch cannot be committed. It will then vote no. */

@@ -20,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Future;
 import javax.sql.DataSource;
+import javax.sql.XADataSource;
 import org.jdbi.v3.core.Handle;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Test;
@@ -127,6 +128,34 @@ class MySqlLastResourceTest extends MySqlLastResourceFixture {
 
             assertThat(shop.query("SELECT by_branch FROM watched WHERE gid = 'a'"))
                     .containsExactly("0");
+        }
+    }
+
+    @Test
+    void whileAnotherServerPrepares_theTransactionHoldsNoConnectionOfTheLog() throws Exception {
+        try (MySqlServer second = MySqlServer.start();
+                TestShop far = new TestShop(second::createDatabase);
+                Handle dump = Jdbi.open(shop.url())) {
+            dump.execute("SET lock_wait_timeout = 5");
+            XADataSource needsLog = HookedCommits.beforePrepares(far.source(), () -> {
+                dump.execute("LOCK TABLES coordkit_txn_log READ"); // the deciding connection would have locked it
+                dump.execute("UNLOCK TABLES");
+            });
+            try (TwoPhase coordinator = TwoPhaseCoordinator.builder()
+                    .log(SqlTxnLog.using((DataSource) shop.source()))
+                    .lastResource(false)
+                    .database(XaDatabase.of("shop", shop.source()))
+                    .database(XaDatabase.of("other", needsLog))
+                    .open()) {
+                run(coordinator, "a", both("a")).orElseThrow();
+                coordinator
+                        .begin("b")
+                        .timeout(TestShop.MAX_WAIT)
+                        .run(both("b"), (_, _) -> {})
+                        .orElseThrow();
+            }
+
+            assertThat(far.items()).containsExactly("a", "b");
         }
     }
 

@@ -21,7 +21,7 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Writes the decision of one transaction whose branches on MySQL or MariaDB prepare as late as possible:
+ * Writes the decision of one transaction whose branches on MariaDB, or on the log's MySQL server, prepare last:
  *
  * <ol>
  *   <li>The other branches vote.

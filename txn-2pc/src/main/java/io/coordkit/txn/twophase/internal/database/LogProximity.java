@@ -34,6 +34,11 @@ final class LogProximity {
         if (!schema.equalsIgnoreCase(located.location().schema())) {
             return Optional.of(false);
         }
+        return isOnServerOf(located, timeLeft);
+    }
+
+    /** Empty if the log has not answered. */
+    Optional<Boolean> isOnServerOf(LocatedLog located, Duration timeLeft) {
         Proof known = proof;
         if (known == null || !known.location().equals(located.location())) {
             try {

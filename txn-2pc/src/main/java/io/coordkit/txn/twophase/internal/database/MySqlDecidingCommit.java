@@ -93,7 +93,11 @@ final class MySqlDecidingCommit implements DecidingCommit {
             case DUPLICATE_KEY -> {
                 return Result.ALREADY_DECIDED;
             }
-            case CONFLICT -> throw XaErrors.rolledBack(SqlFailureKind.reason(e), e); // as in a deadlock with a dump
+            case CONFLICT ->
+                throw XaErrors.rolledBack(
+                        "it could not insert the decision. Look for a mysqldump without --single-transaction, or another LOCK TABLES. Cause: "
+                                + SqlFailureKind.reason(e),
+                        e);
             case NO_RIGHT -> mayInsert = false;
             case READ_ONLY, LOCK_TIMEOUT, BAD_STATEMENT -> {}
             default -> throw e;
