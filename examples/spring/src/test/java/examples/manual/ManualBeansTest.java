@@ -69,14 +69,14 @@ class ManualBeansTest extends SpringTestExample {
 
     @Test
     void aPurchaseOnCredit_commitsOrRollsBackAsAWhole(@Autowired CreditCheckout checkout) throws InterruptedException {
-        Stock.Line cups = new Stock.Line("cup", 2);
+        Stock.Line cups = new Stock.Line("saucer", 2);
         long order = checkout.buy("customer-1", cups);
         assertThatThrownBy(() -> checkout.buy("customer-1", cups)).hasMessage("too little credit");
 
         assertThat(numbers("SELECT id FROM sales")).containsExactly(order);
         assertThat(numbers("SELECT credit FROM customers")).containsExactly(300L);
-        assertThat(numbers("SELECT sold FROM products WHERE sku = 'cup'")).containsExactly(2L);
-        assertThat(numbers("SELECT available FROM products WHERE sku = 'cup'")).containsExactly(8L);
+        assertThat(numbers("SELECT sold FROM products WHERE sku = 'saucer'")).containsExactly(2L);
+        assertThat(numbers("SELECT available FROM products WHERE sku = 'saucer'")).containsExactly(8L);
     }
 
     @Test

@@ -5,5 +5,5 @@ CREATE TABLE invoices (id VARCHAR(40) NOT NULL);
 CREATE TABLE customers (id VARCHAR(40) PRIMARY KEY, credit BIGINT NOT NULL);
 CREATE TABLE sales (id BIGINT PRIMARY KEY, customer VARCHAR(40) NOT NULL, total BIGINT NOT NULL);
 
-INSERT INTO products VALUES ('teapot', 1900, 3, 0), ('tea', 400, 10, 0), ('cup', 600, 10, 0);
+INSERT INTO products VALUES ('teapot', 1900, 3, 0), ('tea', 400, 10, 0), ('saucer', 600, 10, 0);
 INSERT INTO customers VALUES ('customer-1', 1500);
