@@ -8,7 +8,6 @@ import com.alibaba.druid.pool.DruidPooledConnection;
 import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.internal.framework.JoiningSource;
 import io.coordkit.lock.LockClient;
-import io.coordkit.runner.Narayana;
 import io.coordkit.spring.CoordkitAutoConfiguration;
 import io.coordkit.testkit.Patiently;
 import java.lang.reflect.Proxy;
@@ -259,7 +258,8 @@ class DataSourceBeansTest {
         SingleConnectionDataSource shared = new SingleConnectionDataSource(url, true);
         shared.setAutoCommit(false);
         shared.getConnection().setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
-        JtaTransactionManager jta = new JtaTransactionManager(Narayana.manager());
+        JtaTransactionManager jta =
+                new JtaTransactionManager(com.arjuna.ats.jta.TransactionManager.transactionManager());
         beans.registerBean("shared", SingleConnectionDataSource.class, () -> shared);
         if (hasJta) {
             beans.registerBean(JtaTransactionManager.class, () -> jta);

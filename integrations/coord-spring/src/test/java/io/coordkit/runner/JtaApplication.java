@@ -18,7 +18,7 @@ import org.junit.jupiter.api.function.Executable;
 
 /** Narayana, Agroal and Hibernate, connected as in Quarkus. */
 final class JtaApplication implements AutoCloseable {
-    static final TransactionManager MANAGER = Narayana.manager();
+    static final TransactionManager MANAGER = com.arjuna.ats.jta.TransactionManager.transactionManager();
     static final TransactionSynchronizationRegistry REGISTRY = new TransactionSynchronizationRegistryImple();
 
     final AgroalDataSource pool;
