@@ -236,14 +236,16 @@ abstract class TccInTransactionContract {
     void unknownOutcome_rollsBackTheCaller_unlessRunOnceFindsTheCommit() throws Exception {
         Bookshop shop = shop(Stack.JDBC);
         Tcc tcc = shop.kit.tcc();
+        CountDownLatch isOpen = new CountDownLatch(1);
         CountDownLatch hasAnswer = new CountDownLatch(1);
         FutureTask<Boolean> first = new FutureTask<>(() -> shop.inTransaction(() -> {
                     shop.sell("open").orElseThrow();
+                    isOpen.countDown();
                     hasAnswer.await();
                 })
                 == null);
         Thread.ofPlatform().daemon().start(first);
-        Patiently.await("the commit is open", () -> shop.state("open").equals("reserved reserved"));
+        Patiently.await("the commit is open", () -> isOpen.getCount() == 0);
         Callable<Outcome<String>> impatient =
                 () -> tcc.begin("open").timeout(Duration.ofSeconds(1)).run(_ -> "open");
 
