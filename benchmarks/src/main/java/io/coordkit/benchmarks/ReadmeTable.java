@@ -41,6 +41,6 @@ final class ReadmeTable {
                 "TwoPhase." + database,
                 "Two-phase commit on " + database + ", 16 threads",
                 "Narayana",
-                twice((network, warmUp) -> TwoPhaseTable.besideNarayana(database, network, warmUp), 30));
+                twice((network, warmUp) -> TwoPhaseTable.besideNarayana(database, network, warmUp), 60));
     }
 }
