@@ -120,16 +120,14 @@ final class SnapshotConnection implements InvocationHandler {
         AtomicInteger fetchSize = new AtomicInteger();
         InvocationHandler handler = (proxy, method, given) -> {
             Object[] arguments = given == null ? NO_ARGUMENTS : given;
-            Runnable afterRun = ChangeChecks.NOTHING;
             switch (method.getName()) {
                 case "getConnection" -> {
                     return connection;
                 }
                 case "addBatch" -> beforeRun(arguments, null, false);
-                case "executeQuery" -> beforeRun(arguments, prepared, isUpdatable);
-                case "execute" -> afterRun = watch.beforeChange(beforeRun(arguments, prepared, isUpdatable));
+                case "execute", "executeQuery" -> beforeRun(arguments, prepared, isUpdatable);
                 case "executeUpdate", "executeLargeUpdate", "executeBatch", "executeLargeBatch" ->
-                    afterRun = watch.beforeChange(beforeRun(arguments, prepared, false));
+                    beforeRun(arguments, prepared, false);
                 case "unwrap" -> watch.beforeTrace(this);
                 case "setFetchSize" -> fetchSize.set((Integer) arguments[0]);
                 case "close" -> cursors.remove(statement);
@@ -139,15 +137,12 @@ final class SnapshotConnection implements InvocationHandler {
             if (fetchSize.get() != 0 && result instanceof ResultSet) {
                 cursors.put(statement, fetchSize.get());
             }
-            afterRun.run();
             return result;
         };
         return proxy(handler, type);
     }
 
-    /** Returns the text of the statement, if the call has only one. */
-    private @Nullable String beforeRun(Object[] arguments, @Nullable String prepared, boolean isUpdatable)
-            throws SQLException {
+    private void beforeRun(Object[] arguments, @Nullable String prepared, boolean isUpdatable) throws SQLException {
         String sql = arguments.length > 0 && arguments[0] instanceof String text ? text : prepared;
         if (sql != null) {
             watch.beforeStatement(this, sql);
@@ -155,7 +150,6 @@ final class SnapshotConnection implements InvocationHandler {
         if (isUpdatable) {
             watch.beforeTrace(this);
         }
-        return sql;
     }
 
     private Object watched(DatabaseMetaData schema, Object connection) {

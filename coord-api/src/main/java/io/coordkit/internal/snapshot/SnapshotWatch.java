@@ -8,13 +8,16 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
-import org.jspecify.annotations.Nullable;
+import java.util.regex.Pattern;
 
 /**
  * Keeps code under a lock from reading a snapshot that is older than the lock, in a writing transaction under
@@ -32,9 +35,11 @@ public final class SnapshotWatch {
 
     private static final String INVALID_TRANSACTION_STATE = "25000";
     private static final String IN_XA = "XAE07";
+    private static final Pattern CHANGES_ROWS =
+            Pattern.compile("\\b(?<!FOR |NO KEY )(?:UPDATE|DELETE|REPLACE|MERGE)\\b", Pattern.CASE_INSENSITIVE);
 
     private final TransactionHistory history = new TransactionHistory();
-    private final ChangeChecks changeChecks = new ChangeChecks();
+    private final List<Consumer<String>> changeChecks = new ArrayList<>(0);
     private final BooleanSupplier isReadOnly;
     private final boolean isLent;
     private final SessionIsolation isolation;
@@ -102,8 +107,11 @@ public final class SnapshotWatch {
                 || connection.unwrap(SnapshotConnection.class).readsLatest();
     }
 
-    /** Runs the check until the transaction ends, unless it has an equal one. Does nothing on an unwatched connection. */
-    public static void add(Connection connection, ChangeCheck check) throws SQLException {
+    /**
+     * Until the transaction ends, shows the check each statement that may change existing rows, before it runs. Does nothing
+     * on an unwatched connection.
+     */
+    public static void beforeChanges(Connection connection, Consumer<String> check) throws SQLException {
         if (connection.isWrapperFor(SnapshotConnection.class)) {
             connection.unwrap(SnapshotConnection.class).watch().changeChecks.add(check);
         }
@@ -133,14 +141,12 @@ public final class SnapshotWatch {
                 renewInTime(connection);
             }
         }
+        if (!changeChecks.isEmpty() && CHANGES_ROWS.matcher(sql).find()) {
+            List.copyOf(changeChecks).forEach(check -> check.accept(sql));
+        }
         if (history.note(sql)) {
             classify(connection);
         }
-    }
-
-    /** See {@link ChangeChecks#before}. */
-    Runnable beforeChange(@Nullable String sql) {
-        return changeChecks.before(sql);
     }
 
     /** Call this before anything but a statement makes a commit unsafe. */
@@ -170,9 +176,7 @@ public final class SnapshotWatch {
 
     private Optional<String> newerLock() {
         OptionalLong snapshot = history.snapshot();
-        return snapshot.isEmpty() || ChangeChecks.areRunning()
-                ? Optional.empty()
-                : LocksInUse.grantedAfter(snapshot.getAsLong());
+        return snapshot.isEmpty() ? Optional.empty() : LocksInUse.grantedAfter(snapshot.getAsLong());
     }
 
     /** Returns false for a database whose snapshots are unknown. */

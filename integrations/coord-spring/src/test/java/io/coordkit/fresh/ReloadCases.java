@@ -1,11 +1,10 @@
 package io.coordkit.fresh;
 
 import static io.coordkit.fresh.Caller.BOOK;
+import static jakarta.persistence.LockModeType.OPTIMISTIC;
 import static jakarta.persistence.LockModeType.PESSIMISTIC_WRITE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.assertj.core.api.Assertions.catchThrowable;
-import static org.assertj.core.api.InstanceOfAssertFactories.THROWABLE;
 import static org.junit.jupiter.api.Assumptions.assumingThat;
 
 import io.coordkit.fresh.Rows.Cart;
@@ -49,51 +48,54 @@ abstract class ReloadCases extends JpaCases {
     }
 
     @Test
-    void oldSnapshot_statementThatChangesTheRowOfAnOldEntity_isRejected_evenIfTheExceptionIsCaught() {
-        List<Runnable> sales = List.of(
-                () -> new Data.WithJpa(entities).decrement(BOOK),
-                () -> new Data.WithJdbc(store.jdbc).decrement(BOOK),
-                () -> store.myBatis.getMapper(Data.WithMyBatis.class).decrement(BOOK),
-                () -> store.jdbc.batchUpdate("UPDATE stock SET n = n - 1 WHERE id = " + BOOK),
-                () -> store.jdbc.update("DELETE FROM stock WHERE id = " + BOOK));
-        for (Runnable sale : sales) {
-            List<Throwable> caught = new ArrayList<>();
-
-            Throwable atCommit = catchThrowable(() -> afterWrite(() -> {
-                Stock book = entities.find(Stock.class, BOOK);
-                locked(() -> {
-                    if (book.n > 0) {
-                        caught.add(catchThrowable(sale::run));
-                    }
+    void oldSnapshot_anyWriteThatRestsOnAnOldEntity_isAConflict_onlyIfItsRowHasChanged() {
+        Data jdbc = new Data.WithJdbc(store.jdbc);
+        List<Consumer<Stock>> writes = List.of(
+                _ -> new Data.WithJpa(entities).decrement(BOOK),
+                _ -> store.myBatis.getMapper(Data.WithMyBatis.class).decrement(BOOK),
+                _ -> store.jdbc.batchUpdate("UPDATE stock SET n = n - 1 WHERE id = " + BOOK),
+                _ -> store.jdbc.update("DELETE FROM stock WHERE id = " + BOOK),
+                book -> jdbc.set(BOOK, book.n - 1), // the value that the row has by now
+                entities::remove,
+                _ -> {
+                    entities.clear();
+                    jdbc.decrement(BOOK);
                 });
-            }));
+        for (Consumer<Stock> write : writes) {
+            store.reset();
+            assertThatThrownBy(() -> writeAfter(() -> store.elsewhere.update("UPDATE stock SET n = n - 1"), write))
+                    .satisfies(e -> assertThat(FreshReadsContract.textOf(e))
+                            .containsPattern("(?s)lock 'row:9'.*READ_COMMITTED|could not serialize"));
+            assertThat(store.sold(BOOK)).isOne();
 
-            assertThat(caught)
-                    .singleElement(THROWABLE)
-                    .hasStackTraceContaining("under lock 'row:9' is rejected")
-                    .hasStackTraceContaining("READ_COMMITTED");
-            assertThat(store.sold(BOOK)).isZero();
-            assumingThat(!isPostgreSql, () -> assertThat(atCommit).isNotNull()); // PostgreSQL never gets the statement
+            assumingThat(!isPostgreSql, () -> {
+                store.reset();
+                writeAfter(() -> {}, write);
+                assertThat(store.jdbc.queryForList(Data.READ + BOOK, Integer.class))
+                        .isSubsetOf(Store.FULL - 1);
+            });
         }
     }
 
+    private void writeAfter(Runnable lastHolder, Consumer<Stock> write) {
+        afterWrite(() -> {
+            Stock book = entities.find(Stock.class, BOOK);
+            lastHolder.run();
+            locked(() -> write.accept(book));
+        });
+    }
+
     @Test
-    void oldSnapshot_statement_mayChangeOtherRows_aReloadedRow_andAnyRowAfterTheUnlock() {
-        Data db = new Data.WithJpa(entities);
+    void oldSnapshot_statement_locksNoRowsOfOtherTables_andAcceptsAnEntityThatIsLoadedAgain() {
         assumingThat(!isPostgreSql, () -> {
-            afterWrite(() -> {
-                entities.find(Stock.class, 1);
-                entities.find(Stock.class, BOOK);
-                db.decrement(1);
-                locked(() -> {
-                    db.decrement(2);
-                    entities.find(Stock.class, BOOK, PESSIMISTIC_WRITE);
-                    db.decrement(BOOK);
-                });
-                db.decrement(1);
+            writeAfter(() -> store.elsewhere.update("UPDATE stock SET n = 5"), book -> {
+                store.jdbc.update("UPDATE purchase SET buyer = 2");
+                store.elsewhere.queryForList(Data.READ + BOOK + " FOR UPDATE NOWAIT");
+                entities.refresh(book, PESSIMISTIC_WRITE);
+                new Data.WithJpa(entities).set(BOOK, book.n - 1);
             });
 
-            assertThat(List.of(store.sold(1), store.sold(2), store.sold(BOOK))).containsExactly(2, 1, 1);
+            assertThat(store.number(Data.READ + BOOK)).isEqualTo(4);
         });
     }
 
@@ -153,6 +155,15 @@ abstract class ReloadCases extends JpaCases {
             StockView view = entities.find(StockView.class, BOOK);
             store.elsewhere.update("UPDATE stock SET n = 5");
             locked(() -> assertThat(List.of(book.n, view.n)).containsExactly(5, 5));
+        });
+    }
+
+    @Test
+    void anOptimisticLockMode_locksNoRow_soItsEntityIsReloaded() {
+        tx(() -> {
+            Versioned book = entities.find(Versioned.class, BOOK, OPTIMISTIC);
+            store.elsewhere.update("UPDATE stock SET n = 5");
+            locked(() -> assertThat(book.n).isEqualTo(5));
         });
     }
 

@@ -83,15 +83,6 @@ final class CurrentRows implements AutoCloseable {
         return IntStream.range(0, types.length).filter(i -> differ(types[i], loaded[i], row[i]));
     }
 
-    /** Compares two results of {@link #of}. */
-    boolean differ(EntityPersister type, Object @Nullable [] one, Object @Nullable [] other) {
-        if (one == null || other == null) {
-            return (one == null) != (other == null);
-        }
-        Type[] types = type.getPropertyTypes();
-        return IntStream.range(0, types.length).anyMatch(i -> differ(types[i], one[i], other[i]));
-    }
-
     private boolean differ(Type type, @Nullable Object loaded, @Nullable Object row) {
         if (type.isCollectionType() || (loaded == null ? row == null : EntityStates.isUnfetched(loaded))) {
             return false;

@@ -77,7 +77,8 @@ public final class EntitiesAtLock {
             EntityEntry entry = each.getValue();
             // A row that the transaction has written or locked cannot have changed.
             if (isLoaded(entry)
-                    && !entry.getLockMode().greaterThan(LockMode.READ)
+                    && entry.getLockMode() != LockMode.WRITE
+                    && !RowLocks.locksRow(entry.getLockMode())
                     && Hibernate.isInitialized(each.getKey())) {
                 entities.computeIfAbsent(entry.getPersister(), type -> new ArrayList<>())
                         .add(each.getKey());
@@ -162,11 +163,23 @@ public final class EntitiesAtLock {
     }
 
     private void markAll() {
-        session.doWork(connection -> SnapshotWatch.add(connection, new OutdatedRows(session)));
-        entities.values().forEach(all -> all.forEach(each -> mark(each).rowMayDiffer()));
+        entities.forEach(this::markRows);
         collections
                 .values()
                 .forEach(all -> all.forEach(each -> mark(each.getOwner()).add(each)));
+    }
+
+    private void markRows(EntityPersister type, List<Object> all) {
+        OutdatedRows rows = new OutdatedRows(session, type);
+        for (Object each : all) {
+            OutdatedEntity mark = mark(each);
+            if (mark.rowMayDiffer()) {
+                rows.add(each, context.getEntry(each), mark);
+            }
+        }
+        if (!rows.isEmpty()) {
+            session.doWork(connection -> SnapshotWatch.beforeChanges(connection, rows::beforeChange));
+        }
     }
 
     private OutdatedEntity mark(Object entity) {

@@ -15,13 +15,14 @@ import org.hibernate.engine.spi.EntityEntry;
 import org.hibernate.engine.spi.EntityEntryExtraState;
 import org.hibernate.engine.spi.PersistenceContext;
 import org.hibernate.engine.spi.SessionImplementor;
+import org.hibernate.engine.spi.Status;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The mark of an entity that could not be reloaded at a lock: its snapshot is too old, or the caller and the row have
  * changed the same property. Under that lock, a locking read reloads it, and a plain {@code find} does not return it.
- * Before Hibernate writes it, a locking read compares it with its row. {@link OutdatedRows} guards against other writes.
- * The mark lives in Hibernate's entry, so a refresh or a detach removes it. Not thread-safe.
+ * Before Hibernate writes it, or a statement changes its table, a locking read compares it with its row. The mark lives
+ * in Hibernate's entry, so a refresh removes it. Not thread-safe.
  */
 final class OutdatedEntity implements EntityEntryExtraState {
     private final Set<PersistentCollection<?>> collections = Collections.newSetFromMap(new IdentityHashMap<>());
@@ -62,8 +63,11 @@ final class OutdatedEntity implements EntityEntryExtraState {
         }
     }
 
-    void rowMayDiffer() {
+    /** Returns false if that was known. */
+    boolean rowMayDiffer() {
+        boolean isNew = !rowMayDiffer;
         rowMayDiffer = true;
+        return isNew;
     }
 
     /** The entity stays in the session until {@code find} asks for it, so that a change of it fails at the flush. */
@@ -73,14 +77,6 @@ final class OutdatedEntity implements EntityEntryExtraState {
 
     void add(PersistentCollection<?> collection) {
         collections.add(collection);
-    }
-
-    String lock() {
-        return lock;
-    }
-
-    boolean hasOldRowUnderLock() {
-        return rowMayDiffer && lockInUse().isPresent();
     }
 
     private boolean isOutdated() {
@@ -109,7 +105,7 @@ final class OutdatedEntity implements EntityEntryExtraState {
 
     /** Hibernate keeps the old values of a loaded entity when it locks its row. */
     void afterRowLock(SessionImplementor session, Object entity, EntityEntry entry) {
-        if (hasOldRowUnderLock()) {
+        if (rowMayDiffer && lockInUse().isPresent()) {
             reloadLocked(session, entity, entry);
         }
     }
@@ -135,24 +131,39 @@ final class OutdatedEntity implements EntityEntryExtraState {
         }
     }
 
+    /** Locks the row, and throws if it has changed. Afterwards it is up to date until the transaction ends. */
+    void compareRow(SessionImplementor session, Object entity, EntityEntry entry) {
+        if (rowMayDiffer) {
+            try (CurrentRows rows = new CurrentRows(session)) {
+                int[] theirs = rows.lockedChanges(entity, entry, LockMode.PESSIMISTIC_WRITE);
+                if (theirs == null || theirs.length > 0) {
+                    throw conflict(entry);
+                }
+            }
+            rowMayDiffer = false;
+        }
+    }
+
     void beforeFlush(SessionImplementor session, Object entity, EntityEntry entry) {
+        if (rowMayDiffer
+                && (entry.getStatus() == Status.DELETED
+                        || PropertyChanges.unsaved(session, entity, entry)
+                                .findAny()
+                                .isPresent())) {
+            compareRow(session, entity, entry);
+        }
         PersistenceContext context = session.getPersistenceContextInternal();
-        boolean writesRow = rowMayDiffer
-                && PropertyChanges.unsaved(session, entity, entry).findAny().isPresent();
         List<PersistentCollection<?>> written = collections.stream()
                 .filter(each -> isChanged(each, context.getCollectionEntry(each)))
                 .toList();
-        if (!writesRow && written.isEmpty()) {
-            return;
-        }
-        try (CurrentRows rows = new CurrentRows(session)) {
-            int[] theirs = writesRow ? rows.lockedChanges(entity, entry, LockMode.PESSIMISTIC_WRITE) : new int[0];
-            if (theirs == null || theirs.length > 0 || written.stream().anyMatch(rows::differsLocked)) {
-                throw conflict(entry);
+        if (!written.isEmpty()) {
+            try (CurrentRows rows = new CurrentRows(session)) {
+                if (written.stream().anyMatch(rows::differsLocked)) {
+                    throw conflict(entry);
+                }
             }
+            written.forEach(collections::remove);
         }
-        rowMayDiffer &= !writesRow;
-        written.forEach(collections::remove);
     }
 
     private OptimisticLockException conflict(EntityEntry entry) {
