@@ -76,7 +76,8 @@ class ManualBeansTest extends SpringTestExample {
         assertThat(numbers("SELECT id FROM sales")).containsExactly(order);
         assertThat(numbers("SELECT credit FROM customers")).containsExactly(300L);
         assertThat(numbers("SELECT sold FROM products WHERE sku = 'saucer'")).containsExactly(2L);
-        assertThat(numbers("SELECT available FROM products WHERE sku = 'saucer'")).containsExactly(8L);
+        assertThat(numbers("SELECT available FROM products WHERE sku = 'saucer'"))
+                .containsExactly(8L);
     }
 
     @Test
