@@ -108,8 +108,8 @@ public final class SnapshotWatch {
     }
 
     /**
-     * Until the transaction ends, shows the check each statement that may change existing rows, before it runs. Does nothing
-     * on an unwatched connection.
+     * Calls the check before each statement that may change existing rows, until the transaction ends. Does nothing on an
+     * unwatched connection.
      */
     public static void beforeChanges(Connection connection, Consumer<String> check) throws SQLException {
         if (connection.isWrapperFor(SnapshotConnection.class)) {

@@ -63,7 +63,7 @@ final class OutdatedEntity implements EntityEntryExtraState {
         }
     }
 
-    /** Returns false if that was known. */
+    /** Marks the row as possibly changed. Returns false if it had that mark already. */
     boolean rowMayDiffer() {
         boolean isNew = !rowMayDiffer;
         rowMayDiffer = true;

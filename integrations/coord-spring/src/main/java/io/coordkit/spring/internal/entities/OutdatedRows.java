@@ -12,8 +12,8 @@ import org.hibernate.persister.entity.EntityPersister;
 
 /**
  * Compares the {@link OutdatedEntity outdated entities} of one type with their rows, before a statement of the application
- * changes their table. Their old fields may have decided on that statement, and nobody knows which rows it will change.
- * Not thread-safe.
+ * changes their table. The statement may depend on their old values, and its text does not tell which rows it will
+ * change. Not thread-safe.
  */
 final class OutdatedRows {
     private final SessionImplementor session;
