@@ -1,7 +1,6 @@
 package io.coordkit.sql;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.internal.framework.JoinedHandle;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.sql.ApplicationColumns;
 import io.coordkit.internal.sql.Dialect;
@@ -121,8 +120,8 @@ public final class SqlFence {
             throw new IllegalArgumentException(
                     "key must have one value for each of " + keyColumns + ", had " + key.size());
         }
-        // A connection that has joined a step or a two-phase body only simulates auto-commit.
-        if (connection.getAutoCommit() && !connection.isWrapperFor(JoinedHandle.class)) {
+
+        if (connection.getAutoCommit()) {
             throw new IllegalStateException("The fence of table " + table + " was entered with auto-commit on, so it"
                     + " would protect no later statement. Call setAutoCommit(false) before enter, and commit after"
                     + " your writes");

@@ -152,15 +152,22 @@ public interface ApplicationFramework {
      */
     default void afterLock(String lock, long grantedAt) {}
 
-    /**
-     * Unbinds the handles of each {@link JoiningSource} from this thread, at the end of a two-phase body.
-     *
-     * @param flushes whether to send delayed writes first
-     */
-    default void releaseHandles(boolean flushes) {}
+    /** Makes a body that this thread has just entered a transaction of the framework. Its earlier ones pause. */
+    default Body enter(OwnTransaction body) {
+        return new Body() {};
+    }
 
-    /** Makes this thread's idle sessions return their connections, so that none crosses the edge of a two-phase body. */
-    default void returnIdleConnections() {}
+    /** The framework's part in the body of a two-phase commit. */
+    interface Body {
+        /** Runs listeners, and sends delayed writes. Call this inside the body's scope, if its code has returned. */
+        default void beforeCommit() {}
+
+        /** Takes the framework's resources off the thread. Always call this inside the body's scope. */
+        default void leave() {}
+
+        /** Resumes the earlier transactions, unless a callback of the body has done that. */
+        default void resume() {}
+    }
 
     /**
      * A transaction with the application's code, as a framework drives it. The framework first says whether it can
@@ -180,6 +187,9 @@ public interface ApplicationFramework {
 
         /** Returns the wrapper through which the framework should send as many statements as it can. */
         Connection adopt(Connection ofFramework) throws SQLException;
+
+        /** Returns what joining sources take part in, once there is a connection. */
+        OwnTransaction own();
 
         /** Runs the application's code, with Coordkit's statements around it. */
         void work() throws SQLException;

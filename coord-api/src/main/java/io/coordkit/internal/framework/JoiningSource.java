@@ -14,12 +14,6 @@ public interface JoiningSource extends DataSource {
     /** The application's pool. */
     DataSource pool();
 
-    /** The framework that may bind this source's connections to threads. */
-    ApplicationFramework framework();
-
-    /** Returns a wrapper that rejects writes in any two-phase body that begins later. */
-    Connection guarded(Connection connection);
-
     /** Returns the pool of a joining source, and any other source itself, both without the proxy of a watch. */
     static DataSource poolOf(DataSource source) {
         return source instanceof JoiningSource joining ? joining.pool() : WatchedSource.bare(source);
@@ -30,9 +24,9 @@ public interface JoiningSource extends DataSource {
         return unwrap(source, JoiningSource.class);
     }
 
-    /** Returns the handle that the connection is or wraps. */
-    static Optional<JoinedHandle> handleBehind(Connection connection) {
-        return unwrap(connection, JoinedHandle.class);
+    /** Returns the transaction that a connection of a joining source is in, also through further wrappers. */
+    static Optional<OwnTransaction> transactionOf(Connection connection) {
+        return unwrap(connection, OwnTransaction.class);
     }
 
     private static <T> Optional<T> unwrap(Wrapper wrapper, Class<T> type) {

@@ -38,7 +38,8 @@ public final class TransactionScope {
     /** Begins a scope for the application's code in this transaction. */
     public static TransactionScope of(OwnTransaction transaction) {
         boolean isRetried = isRetried() || transaction.kind() == OwnTransaction.Kind.PARTICIPANT;
-        return begin(new Link(transaction, links()), false, isRetried);
+        Link outer = transaction.kind() == OwnTransaction.Kind.MANAGED ? null : links();
+        return begin(new Link(transaction, outer), false, isRetried);
     }
 
     /** Begins a scope in which joining sources are plain pools. */
@@ -65,6 +66,11 @@ public final class TransactionScope {
         return begin(bodies, isOfCoordkit(), isRetried());
     }
 
+    /** Begins a scope that hides all transactions of the thread. */
+    public static TransactionScope suspended() {
+        return begin(null, isOfCoordkit(), isRetried());
+    }
+
     public void end() {
         INNERMOST.set(before);
     }
@@ -81,16 +87,21 @@ public final class TransactionScope {
         return innermost != null && innermost.isRetried;
     }
 
-    /** Returns the transaction that the source joins now. Code in a body never joins a step around that body. */
+    /** Returns the innermost transaction, unless it is Coordkit that runs statements now. */
+    public static Optional<OwnTransaction> active() {
+        Link innermost = isOfCoordkit() ? null : links();
+        return innermost == null ? Optional.empty() : Optional.of(innermost.transaction());
+    }
+
+    /** Returns the transaction that the source joins now: the innermost one, or a body of another coordinator around it. */
     public static Optional<OwnTransaction> joinedBy(JoiningSource source) {
-        if (isOfCoordkit()) {
-            return Optional.empty();
-        }
-        return transactions()
-                .takeWhile(each -> !each.isBody())
-                .filter(step -> step.covers(source))
-                .findFirst()
-                .or(() -> bodies().filter(body -> body.covers(source)).findFirst());
+        Optional<OwnTransaction> innermost = active();
+        return innermost.isEmpty() || innermost.get().covers(source)
+                ? innermost
+                : transactions()
+                        .takeWhile(OwnTransaction::isBody)
+                        .filter(body -> body.covers(source))
+                        .findFirst();
     }
 
     /** The two-phase bodies that this thread is in, from the innermost one. */
@@ -100,8 +111,8 @@ public final class TransactionScope {
 
     /** While Coordkit commits a step, the application's listeners belong to the framework's transaction. */
     static Optional<ThreadTransaction> innermost() {
-        Link innermost = isOfCoordkit() ? null : links();
-        return innermost == null ? Optional.empty() : Optional.of(innermost.transaction());
+        return active().filter(each -> each.kind() != OwnTransaction.Kind.MANAGED)
+                .map(each -> each);
     }
 
     static Optional<ThreadTransaction> on(DataSource source) {

@@ -18,6 +18,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps code under a lock from reading a snapshot that is older than the lock, in a writing transaction under
@@ -44,6 +45,7 @@ public final class SnapshotWatch {
     private final boolean isLent;
     private final SessionIsolation isolation;
     private boolean seesBeginning;
+    private @Nullable Restart restart;
     private Optional<Dialect> dialect = Optional.empty();
     private boolean knowsDatabase;
 
@@ -51,6 +53,12 @@ public final class SnapshotWatch {
     public interface Watched {
         /** The connection as its data source has given it. */
         Connection unwatched();
+    }
+
+    /** Rolls a branch back that has only made plain reads, and begins it again. */
+    @FunctionalInterface
+    public interface Restart {
+        void run() throws SQLException;
     }
 
     private SnapshotWatch(BooleanSupplier isReadOnly, boolean isLent, AtomicBoolean isPoolRepeatable) {
@@ -79,6 +87,13 @@ public final class SnapshotWatch {
         if (hasStatements) {
             watch.history.note("INSERT");
         }
+        return SnapshotConnection.proxy(new SnapshotConnection(connection, watch));
+    }
+
+    /** Watches a new XA branch. It cannot commit early, so it is restarted instead. */
+    public static Connection onBranch(Connection connection, Restart restart) {
+        SnapshotWatch watch = new SnapshotWatch(() -> false, true, new AtomicBoolean());
+        watch.restart = restart;
         return SnapshotConnection.proxy(new SnapshotConnection(connection, watch));
     }
 
@@ -210,7 +225,7 @@ public final class SnapshotWatch {
     }
 
     private boolean mayCommit(SnapshotConnection connection) {
-        return seesBeginning && !isLent && !history.hasTrace() && !connection.hasCursor();
+        return (restart != null || (seesBeginning && !isLent)) && !history.hasTrace() && !connection.hasCursor();
     }
 
     private Optional<String> renew(SnapshotConnection connection) throws SQLException {
@@ -220,6 +235,11 @@ public final class SnapshotWatch {
         }
         if (!mayCommit(connection)) {
             return lock;
+        }
+        if (restart != null) {
+            restart.run();
+            history.forgetSnapshot();
+            return Optional.empty();
         }
         try (Statement statement = connection.target().createStatement()) {
             statement.execute(dialect(connection).orElseThrow().commitAndChain());
@@ -246,8 +266,8 @@ public final class SnapshotWatch {
                 "A read under lock '" + lock
                         + "' is rejected, because it would miss the changes of the lock's last holder."
                         + " The transaction's snapshot is older than the lock, and cannot be renewed: "
-                        + (isLent
-                                ? "the transaction belongs to a step, to local work or to a two-phase commit. "
+                        + (isLent && restart == null
+                                ? "the transaction belongs to a step, to local work or to a participant. "
                                 : "the transaction has written, locked rows, set a savepoint, opened a cursor or called a function. ")
                         + remedy()
                         + (database.startsSnapshotAtFirstRead()

@@ -1,5 +1,6 @@
 package io.coordkit.internal.sql;
 
+import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -22,42 +23,59 @@ public final class WatchedConnection {
     private WatchedConnection() {}
 
     public static Connection of(Connection connection, Check check) {
-        return (Connection) watched(Connection.class, connection, check, false, null);
+        return (Connection) proxy(Connection.class, (proxy, method, arguments) -> {
+            if (method.getName().startsWith("set")) {
+                check.beforeSetter(method.getName());
+            }
+            String sql = sql(method, arguments);
+            if (sql != null) {
+                check.run(sql);
+            }
+            Object made = forward(connection, method, arguments);
+            return made instanceof Statement statement && method.getReturnType() == Statement.class
+                    ? statement(Statement.class, statement, null, (Connection) proxy, check)
+                    : made;
+        });
     }
 
-    /** As {@link #of}, but checks a prepared statement whenever it runs, and not when it is prepared. */
-    public static Connection atEachRun(Connection connection, Check check) {
-        return (Connection) watched(Connection.class, connection, check, true, null);
+    /**
+     * Watches one statement. A prepared one is checked whenever it runs.
+     *
+     * @param maker the connection as the application knows it
+     */
+    public static Object statement(
+            Class<?> type, Statement statement, @Nullable String prepared, Connection maker, Check check) {
+        return proxy(type, (_, method, arguments) -> {
+            String name = method.getName();
+            if (name.equals("getConnection")) {
+                return maker;
+            }
+            String given = sql(method, arguments);
+            String sql = given == null ? prepared : given;
+            if (sql != null && (name.startsWith("execute") || name.equals("addBatch"))) {
+                check.run(sql);
+            }
+            return forward(statement, method, arguments);
+        });
     }
 
     @SuppressWarnings("ReferenceEquality") // the same object, not an equal one
-    private static Object watched(
-            Class<?> type, Object target, Check check, boolean atEachRun, @Nullable String prepared) {
+    private static Object proxy(Class<?> type, InvocationHandler handler) {
         return Proxy.newProxyInstance(
-                WatchedConnection.class.getClassLoader(), new Class<?>[] {type}, (proxy, method, arguments) -> {
-                    String name = method.getName();
-                    if (name.equals("equals")) {
-                        return proxy == arguments[0];
-                    }
-                    if (type == Connection.class && name.startsWith("set")) {
-                        check.beforeSetter(name);
-                    }
-                    String sql = sql(method, arguments);
-                    boolean runs = name.startsWith("execute") || name.equals("addBatch");
-                    String checked = sql == null && runs ? prepared : sql;
-                    if (checked != null && (runs || !atEachRun)) {
-                        check.run(checked);
-                    }
-                    try {
-                        Object result = method.invoke(target, arguments);
-                        Class<?> made = method.getReturnType();
-                        return made == Statement.class || (atEachRun && Statement.class.isAssignableFrom(made))
-                                ? watched(made, result, check, atEachRun, sql)
-                                : result;
-                    } catch (InvocationTargetException e) {
-                        throw e.getTargetException();
-                    }
-                });
+                WatchedConnection.class.getClassLoader(),
+                new Class<?>[] {type},
+                (proxy, method, arguments) -> method.getName().equals("equals")
+                        ? proxy == arguments[0]
+                        : handler.invoke(proxy, method, arguments));
+    }
+
+    private static @Nullable Object forward(Object target, Method method, Object @Nullable [] arguments)
+            throws Throwable {
+        try {
+            return method.invoke(target, arguments);
+        } catch (InvocationTargetException e) {
+            throw e.getTargetException();
+        }
     }
 
     /** Returns the SQL text that a call of JDBC gives to the database; null if it gives none. */

@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.ConfigurationException;
-import io.coordkit.jdbc.internal.runner.JoinedConnections;
 import io.coordkit.lock.FencedLock;
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
@@ -183,15 +182,6 @@ class SqlFenceTest {
 
             connection.setAutoCommit(false);
             assertThat(fence.enter(connection, "4711", hold(TOKEN - 1))).isTrue();
-        }
-    }
-
-    @Test
-    void joinedConnection_onlySimulatesAutoCommit_andIsAdmitted() throws SQLException {
-        try (Connection connection = connect(false, "BIGINT");
-                Connection joined = new JoinedConnections(connection, "order-1", failure -> {}).handle(true)) {
-            assertThat(new SqlFence("stock", "sku", 0).enter(joined, "4711", hold(TOKEN)))
-                    .isTrue();
         }
     }
 

@@ -4,13 +4,17 @@ import static java.util.Objects.requireNonNull;
 
 import io.coordkit.time.Scheduler;
 import io.coordkit.txn.Outcome;
+import io.coordkit.txn.OutcomeUnknownException;
+import io.coordkit.txn.TxnException;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.coordinator.internal.BegunRun;
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
 import io.coordkit.txn.coordinator.internal.DecisionWriter;
 import io.coordkit.txn.coordinator.internal.RunValue;
+import io.coordkit.txn.twophase.internal.database.XaErrors;
 import java.util.Optional;
 import java.util.concurrent.Callable;
+import javax.transaction.xa.XAException;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -58,6 +62,36 @@ final class OpenTransaction {
         } finally {
             if (!tx.awaitsXaEnd()) {
                 expiry.cancel();
+            }
+        }
+    }
+
+    /**
+     * Commits the only branch in one phase, and stores no decision. So nobody must be able to ask for the gid, or repeat it.
+     *
+     * @throws TxnException unless it has committed. It may have if that is an {@link OutcomeUnknownException}
+     */
+    void commitAlone(XaTransaction.OnlyBranch only) {
+        tx.close();
+        boolean wasInterrupted = Thread.interrupted(); // a local commit would ignore that too
+        boolean isSent = false;
+        try {
+            only.branch().end();
+            isSent = true;
+            only.database().commitOnePhase(only.branch());
+        } catch (XAException e) {
+            only.database().discard(only.branch());
+            if (isSent && !XaErrors.isRollback(e)) {
+                throw new OutcomeUnknownException(tx.gid(), e);
+            }
+            throw new TxnException(
+                    "Database '" + only.database().name() + "' has rolled the transaction back: "
+                            + (e.errorCode == XAException.XA_RBTIMEOUT ? "its timeout has passed" : XaErrors.reason(e)),
+                    e);
+        } finally {
+            expiry.cancel();
+            if (wasInterrupted) {
+                Thread.currentThread().interrupt();
             }
         }
     }

@@ -134,7 +134,7 @@ final class ParticipantPreparation<P> {
             if (earlier.isPresent()) {
                 return earlier.get();
             }
-            JoinedBody.runWork(call.gid(), database.name(), branch.lent(), () -> {
+            JoinedBody.runWork(call.gid(), database, branch.lent(), () -> {
                 work.run(new XaStep(call, BranchHandles.on(branch.lent()).open(), holds), read(reader, call));
                 return true;
             });

@@ -9,6 +9,8 @@ import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.assembly.PartSettings;
 import io.coordkit.internal.assembly.ServiceDescription;
 import io.coordkit.internal.assembly.TwoPhaseProvider;
+import io.coordkit.internal.framework.JoiningSource;
+import io.coordkit.internal.framework.WatchedSource;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.internal.sql.Dialect;
@@ -16,6 +18,7 @@ import io.coordkit.internal.sql.WrappedUrls;
 import io.coordkit.jdbc.internal.source.DriverLogin;
 import io.coordkit.jdbc.internal.source.EmbeddedFiles;
 import io.coordkit.jdbc.internal.xa.FreshXaSource;
+import io.coordkit.jdbc.internal.xa.HikariSettings;
 import io.coordkit.observe.CoordObserver;
 import io.coordkit.sql.JdbcUrl;
 import io.coordkit.txn.TwoPhase;
@@ -25,6 +28,7 @@ import io.coordkit.txn.twophase.internal.database.BranchXid;
 import java.lang.reflect.InvocationTargetException;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
@@ -33,6 +37,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
+import javax.sql.DataSource;
 import javax.sql.XADataSource;
 
 /**
@@ -41,6 +46,7 @@ import javax.sql.XADataSource;
  */
 class SettingsTwoPhaseProvider implements TwoPhaseProvider {
     private static final String PREFIX = "coordkit.two-phase";
+    private static final int MOST_CONNECTIONS = 1000;
     private static final Duration CONNECT_TIMEOUT = Duration.ofSeconds(10);
 
     /** The public class that {@link java.util.ServiceLoader} needs. Other packages cannot name it. */
@@ -116,10 +122,16 @@ class SettingsTwoPhaseProvider implements TwoPhaseProvider {
         } else {
             new PartSettings(service).refuseIfSet("two-phase.databases." + name + ".jdbc-url");
         }
-        return XaDatabase.of(name, source)
+        XaDatabase database = XaDatabase.of(name, source)
                 .withAnswerTimeout(answerTimeout)
-                .withIdleTimeout(TwoPhaseSetting.IDLE_TIMEOUT.get(settings))
-                .withMaxConnections(TwoPhaseSetting.MAX_CONNECTIONS.get(settings));
+                .withIdleTimeout(TwoPhaseSetting.IDLE_TIMEOUT.get(settings));
+        Optional<HikariSettings> pool = FreshXaSource.poolOf(source);
+        int usual = Math.clamp(pool.map(HikariSettings::size).orElse(0), database.maxConnections(), MOST_CONNECTIONS);
+        return database.withMaxConnections(
+                        TwoPhaseSetting.MAX_CONNECTIONS.find(settings).orElse(usual))
+                .withPatience(pool.map(HikariSettings::patience)
+                        .map(wait -> Collections.min(List.of(wait, Duration.ofHours(1))))
+                        .orElse(database.patience()));
     }
 
     private static XADataSource source(
@@ -129,7 +141,7 @@ class SettingsTwoPhaseProvider implements TwoPhaseProvider {
             WrappedUrls.requireWellFormed(url);
             String bounded = JdbcUrl.bounded(url, CONNECT_TIMEOUT, answerTimeout);
             DriverLogin login = DriverLogin.of(settings, "", url);
-            XADataSource fresh = new FreshXaSource(() -> source(name, bounded, login));
+            XADataSource fresh = new FreshXaSource(() -> source(name, bounded, login), null);
             try {
                 XADataSource checked = source(name, bounded, login);
                 return login.rotates() ? fresh : checked;
@@ -140,13 +152,23 @@ class SettingsTwoPhaseProvider implements TwoPhaseProvider {
                 throw e;
             }
         }
-        if (client.get() instanceof XADataSource own) {
+        Object given = client.get() instanceof DataSource bean
+                ? JoiningSource.behind(bean).map(JoiningSource::pool).orElse(WatchedSource.bare(bean))
+                : client.get();
+        if (given instanceof XADataSource own) {
             return own;
         }
-        throw new ConfigurationException(
-                PREFIX + ".databases." + name + ".jdbc-url is '" + LogText.excerpt(url) + "', but two-phase commit"
-                        + " needs an XADataSource, and this is a "
-                        + client.get().getClass().getName());
+        HikariSettings pool = (given instanceof DataSource plain
+                        ? HikariSettings.of(plain)
+                        : Optional.<HikariSettings>empty())
+                .orElseThrow(() -> new ConfigurationException(PREFIX + ".databases." + name + ".jdbc-url is '"
+                        + LogText.excerpt(url) + "', but two-phase commit needs a HikariDataSource with a URL, or an"
+                        + " XADataSource. This is a " + given.getClass().getName() + ". Write the database's URL"
+                        + " instead, and wrap the bean with XaDatabase.joining"));
+        Supplier<XADataSource> sources =
+                () -> source(name, JdbcUrl.bounded(pool.url(), CONNECT_TIMEOUT, answerTimeout), pool.login());
+        var _ = sources.get();
+        return new FreshXaSource(sources, pool);
     }
 
     /** Creates the data source by reflection, because the application chooses the JDBC driver. */

@@ -35,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -96,7 +97,8 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
                 onePhase == null ? null : new UnknownOnePhaseOutcomes(onePhase, coordinator, options.resolveAfter),
                 options.lastResource,
                 options.keepLocks);
-        this.opener = new TransactionOpener(planner, databases, earlierRuns, scheduler, new AtomicInteger());
+        this.opener = new TransactionOpener(
+                planner, databases, earlierRuns, scheduler, new AtomicInteger(), new AtomicBoolean());
         this.scans = scans;
         this.scheduler = scheduler;
         this.purges = Purge.loop(
@@ -172,6 +174,7 @@ public final class TwoPhaseCoordinator extends CoordinatedService implements Two
      */
     @Override
     public void close() {
+        opener.isClosed().set(true);
         scheduler.close();
         scans.forEach(InDoubtScan::stop);
         purges.stop();

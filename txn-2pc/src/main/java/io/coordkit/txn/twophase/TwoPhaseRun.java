@@ -2,8 +2,16 @@ package io.coordkit.txn.twophase;
 
 import static java.util.Objects.requireNonNull;
 
+import io.coordkit.internal.framework.Branches;
+import io.coordkit.internal.framework.OwnTransaction;
+import io.coordkit.internal.framework.OwnTransaction.End;
+import io.coordkit.internal.framework.ThreadTransaction;
+import io.coordkit.internal.framework.TransactionConnections;
+import io.coordkit.internal.framework.TransactionScope;
+import io.coordkit.txn.AlreadyCommittedException;
 import io.coordkit.txn.LocalWork;
 import io.coordkit.txn.Outcome;
+import io.coordkit.txn.OutcomeUnknownException;
 import io.coordkit.txn.TwoPhase.TwoPhaseBody;
 import io.coordkit.txn.TwoPhase.TwoPhaseCall;
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
@@ -12,6 +20,7 @@ import io.coordkit.txn.coordinator.internal.PrepareOrder;
 import io.coordkit.txn.coordinator.internal.TxnTerms;
 import io.coordkit.txn.internal.TxnNames;
 import io.coordkit.txn.spi.TxnBranch;
+import io.coordkit.txn.spi.TxnProposal;
 import java.time.Duration;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
@@ -20,7 +29,7 @@ import org.jspecify.annotations.Nullable;
  * A two-phase commit that the application has begun but not run yet. Collects its options, then runs it. Not
  * thread-safe.
  */
-final class TwoPhaseRun implements TwoPhaseCall {
+final class TwoPhaseRun implements TwoPhaseCall, Branches.Opener {
     private final String gid;
     private final TransactionOpener opener;
     private final CoordinatorEngine coordinator;
@@ -82,6 +91,21 @@ final class TwoPhaseRun implements TwoPhaseCall {
         return joinOrBegin(body, work, requireNonNull(stored, "stored"));
     }
 
+    @Override
+    public boolean canUse(String database) {
+        return !opener.isClosed().get() && opener.databases().containsKey(database);
+    }
+
+    @Override
+    public Branches open(TransactionConnections connections, @Nullable Duration timeout, boolean isReadOnly) {
+        boolean isTooLong = timeout != null && timeout.compareTo(TxnProposal.MAX_TIMEOUT) > 0;
+        return opener.openManaged(
+                gid,
+                timeout == null ? terms : terms.withTimeout(isTooLong ? TxnProposal.MAX_TIMEOUT : timeout),
+                connections,
+                new XaTransaction.Manner(true, isReadOnly, timeout != null && !isTooLong));
+    }
+
     private <T> Outcome<T> joinOrBegin(TwoPhaseBody<T> body, @Nullable LocalWork<T> work, @Nullable Callable<T> stored)
             throws InterruptedException {
         XaTransaction outer = JoinedBody.running(coordinator).orElse(null);
@@ -100,9 +124,11 @@ final class TwoPhaseRun implements TwoPhaseCall {
     private <T> Outcome<T> begin(
             TwoPhaseBody<T> body, @Nullable DecisionWriter<T> withWork, @Nullable Callable<T> stored)
             throws InterruptedException {
+        requireNoWritingCaller();
         coordinator.warnIfInsideStep(gid);
         OpenTransaction open = opener.open(gid, terms);
-        JoinedBody joined = JoinedBody.of(open.tx());
+        JoinedBody.OfRun joined = new JoinedBody.OfRun(open.tx());
+        End end = End.ROLLED_BACK;
         try {
             T value;
             try {
@@ -110,9 +136,38 @@ final class TwoPhaseRun implements TwoPhaseCall {
             } catch (RuntimeException failure) {
                 return open.earlierOutcome(failure, stored);
             }
-            return open.commit(value, withWork, stored);
+            Outcome<T> outcome;
+            try {
+                outcome = open.commit(value, withWork, stored);
+            } catch (AlreadyCommittedException | OutcomeUnknownException e) {
+                end = End.UNKNOWN;
+                throw e;
+            }
+            end = endOf(outcome);
+            return outcome;
         } finally {
-            joined.runEnded();
+            joined.runEnded(end);
+        }
+    }
+
+    /** If an earlier run has committed, the writes of this one are rolled back. No callback or cache must see a commit. */
+    private static End endOf(Outcome<?> outcome) {
+        return switch (outcome) {
+            case Outcome.Committed<?> committed when !committed.isDuplicate() -> End.COMMITTED;
+            case Outcome.Aborted<?> _ -> End.ROLLED_BACK;
+            default -> End.UNKNOWN;
+        };
+    }
+
+    /** A step runs again after a failure, and then finds this gid's outcome. */
+    private void requireNoWritingCaller() {
+        if (!TransactionScope.isRetried()
+                && ThreadTransaction.writing()
+                        .filter(caller -> !(caller instanceof OwnTransaction))
+                        .isPresent()) {
+            throw new IllegalStateException("Transaction '" + gid + "' was not run. It would commit on its own, even if"
+                    + " the transaction around it is rolled back. Remove @Transactional from the caller: the body is"
+                    + " a transaction itself. If the caller only reads, mark it as readOnly");
         }
     }
 
@@ -126,11 +181,9 @@ final class TwoPhaseRun implements TwoPhaseCall {
     }
 
     /** Runs the body. If it fails, rolls the branches back. */
-    private static <T> T inside(TwoPhaseBody<T> body, OpenTransaction open, JoinedBody joined) {
+    private static <T> T inside(TwoPhaseBody<T> body, OpenTransaction open, JoinedBody.OfRun joined) {
         try {
-            T value = joined.call(body, open.tx());
-            open.tx().requireNoJoinedFailure();
-            return value;
+            return joined.call(body);
         } catch (Throwable e) {
             open.rollback();
             throw e;

@@ -1,8 +1,13 @@
 package io.coordkit.txn.twophase;
 
+import static io.coordkit.internal.framework.TransactionConnections.DEFAULT_ISOLATION;
+
 import io.coordkit.CoordException.Kind;
+import io.coordkit.internal.framework.JoiningSource;
+import io.coordkit.internal.framework.TransactionConnections;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Remedy;
+import io.coordkit.jdbc.internal.runner.CommitBlocker;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.TwoPhaseTransaction;
 import io.coordkit.txn.TxnException;
@@ -11,10 +16,14 @@ import io.coordkit.txn.coordinator.internal.EnlistedBranches;
 import io.coordkit.txn.coordinator.internal.RunRequests;
 import io.coordkit.txn.coordinator.internal.TxnStart;
 import io.coordkit.txn.spi.TxnBranch;
+import io.coordkit.txn.twophase.internal.database.BranchMode;
 import io.coordkit.txn.twophase.internal.database.BranchXid;
 import io.coordkit.txn.twophase.internal.database.OpenDatabase;
 import io.coordkit.txn.twophase.internal.database.XaBranch;
 import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLTransientConnectionException;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
@@ -26,6 +35,7 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import javax.sql.DataSource;
 import org.jdbi.v3.core.Jdbi;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -38,12 +48,20 @@ import org.slf4j.LoggerFactory;
 final class XaTransaction implements TwoPhaseTransaction {
     private static final Logger log = LoggerFactory.getLogger(XaTransaction.class);
 
+    /** Bounds the begin of a branch that has no timeout. The database's own limits are shorter. */
+    private static final Duration UNTIMED = Duration.ofHours(1);
+
+    private static final String RAISE_TIMEOUT = "On several databases, a transaction may take %s. For more, set timeout"
+            + " of @Transactional, or spring.transaction.default-timeout";
+
     private final EnlistedBranches branches;
     private final CoordinatorEngine coordinator;
     private final Map<String, OpenDatabase> databases;
     private final TxnStart start;
     private final Supplier<Duration> timeLeft;
     private final AtomicInteger serial;
+    private final TransactionConnections connections;
+    private final Manner manner;
 
     /** Held while a branch is added, because its number is chosen before the wait for its connection. */
     private final ReentrantLock adding = new ReentrantLock();
@@ -57,6 +75,17 @@ final class XaTransaction implements TwoPhaseTransaction {
     private volatile boolean returned;
     private volatile boolean isVoting;
 
+    /**
+     * Who has begun a transaction.
+     *
+     * @param isManaged whether it is a framework, whose statements keep the limits of its pools
+     * @param isReading whether that framework says that the transaction only reads
+     * @param timesOneBranch whether the timeout also applies while there is only one branch
+     */
+    record Manner(boolean isManaged, boolean isReading, boolean timesOneBranch) {
+        static final Manner OF_RUN = new Manner(false, false, true);
+    }
+
     /** @param serial counts the branches of the coordinator */
     XaTransaction(
             String gid,
@@ -64,7 +93,11 @@ final class XaTransaction implements TwoPhaseTransaction {
             Map<String, OpenDatabase> databases,
             TxnStart start,
             Supplier<Duration> timeLeft,
-            AtomicInteger serial) {
+            AtomicInteger serial,
+            TransactionConnections connections,
+            Manner manner) {
+        this.connections = connections;
+        this.manner = manner;
         this.branches = new EnlistedBranches(gid, "two-phase", coordinator.participants());
         this.coordinator = coordinator;
         this.databases = databases;
@@ -124,9 +157,47 @@ final class XaTransaction implements TwoPhaseTransaction {
 
     @Override
     public Connection connection(String resource) {
-        return find(resource)
-                .orElseGet(() -> inTurn(() -> find(resource).orElseGet(() -> begin(resource))))
-                .lent();
+        return branch(resource, connections.isolation()).lent();
+    }
+
+    private XaBranch branch(String resource, int isolation) {
+        return find(resource).orElseGet(() -> inTurn(() -> find(resource).orElseGet(() -> begin(resource, isolation))));
+    }
+
+    /** Returns the connection for a joining source, with the isolation level of its pool unless the code has set one. */
+    Connection connection(JoiningSource source) throws SQLException {
+        String resource = source.database();
+        try {
+            int ofPool = database(resource).pools().admit(source);
+            if (ofPool == DEFAULT_ISOLATION || connections.isolation() != DEFAULT_ISOLATION) {
+                return connection(resource);
+            }
+            XaBranch branch = branch(resource, ofPool);
+            if (branch.isolation() != ofPool) {
+                TransactionConnections.requireIsolation(branch.lent(), ofPool);
+            }
+            return branch.lent();
+        } catch (TxnException e) {
+            throw new SQLTransientConnectionException(e.getMessage(), "08001", e);
+        } catch (IllegalArgumentException | IllegalStateException e) {
+            throw new SQLFeatureNotSupportedException(e.getMessage(), CommitBlocker.NOT_SUPPORTED, e);
+        }
+    }
+
+    TransactionConnections connections() {
+        return connections;
+    }
+
+    /** Whether the data source leads to one of the coordinator's databases. False for those that do not answer. */
+    boolean hasDatabaseOf(DataSource source) {
+        return databases.values().stream().anyMatch(database -> {
+            try {
+                return database.isRegistered() && database.pools().isReachedBy(source);
+            } catch (SQLException e) {
+                log.debug("A data source could not be compared with database '{}'", database.name(), e);
+                return false;
+            }
+        });
     }
 
     /** The same as {@link XaDatabase#jdbi(TwoPhaseTransaction)}. */
@@ -152,7 +223,7 @@ final class XaTransaction implements TwoPhaseTransaction {
         return database;
     }
 
-    private XaBranch begin(String resource) {
+    private XaBranch begin(String resource, int isolation) {
         OpenDatabase database = database(resource);
         if (start.terms().isThreePhase()) {
             throw new IllegalStateException(
@@ -172,20 +243,36 @@ final class XaTransaction implements TwoPhaseTransaction {
                             serial.incrementAndGet(),
                             coordinator.home(),
                             coordinator.name()),
-                    readOnly.contains(resource),
-                    timeLeft);
+                    new BranchMode(access(resource), isolation, manner.isManaged()),
+                    isUntimed() && begun.isEmpty() ? () -> UNTIMED : timeLeft);
         } catch (TxnException e) {
             throw isOverdue() ? new TxnException(Kind.REFUSED, outOfTime() + ". " + e.getMessage(), e) : e;
         }
         synchronized (begun) {
-            if (expired || returned) { // while this thread waited for the connection
+            // While this thread waited for the connection. The timer has passed over a transaction with only one
+            // branch.
+            boolean isLate = !begun.isEmpty() && isUntimed() && isOverdue();
+            if (expired || returned || isLate) {
                 database.discard(branch);
                 requireOpen();
+                throw new TxnException(Kind.REFUSED, outOfTime(), null);
             }
             begun.put(resource, branch);
             branches.add(new TxnBranch(branch.xid().branch(), resource, branch.payload()));
         }
+        connections.add(branch.lent());
         return branch;
+    }
+
+    private BranchMode.Access access(String resource) {
+        if (readOnly.contains(resource)) {
+            return BranchMode.Access.READ_ONLY;
+        }
+        return manner.isReading() ? BranchMode.Access.READING : BranchMode.Access.WRITING;
+    }
+
+    private boolean isUntimed() {
+        return !manner.timesOneBranch() && begun.size() <= 1;
     }
 
     TxnStart start() {
@@ -211,7 +298,12 @@ final class XaTransaction implements TwoPhaseTransaction {
     }
 
     private String outOfTime() {
-        return "Transaction '" + gid() + "' has run out of time";
+        return "Transaction '" + gid() + "' has run out of time"
+                + (manner.timesOneBranch()
+                        ? ""
+                        : ". "
+                                + RAISE_TIMEOUT.formatted(
+                                        LogText.duration(start.terms().timeout())));
     }
 
     private void requireOpen() {
@@ -330,7 +422,7 @@ final class XaTransaction implements TwoPhaseTransaction {
      */
     void expire() {
         synchronized (begun) {
-            if (expired || (isVoting && !awaitsXaEnd())) {
+            if (expired || isUntimed() || (isVoting && !awaitsXaEnd())) {
                 return;
             }
             expired = true;

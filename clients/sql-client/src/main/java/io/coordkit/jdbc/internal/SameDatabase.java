@@ -46,7 +46,7 @@ public final class SameDatabase {
         return isSame;
     }
 
-    /** Whether a connection of another data source is in the same database as one of the client. */
+    /** Whether a connection of another data source is in the same database as one of Coordkit. */
     public static boolean isSharedBy(Statements own, Connection other) throws SQLException {
         Dialect dialect = own.dialect();
         return Dialect.fits(dialect, other)

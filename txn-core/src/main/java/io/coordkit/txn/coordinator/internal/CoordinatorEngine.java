@@ -114,6 +114,11 @@ public final class CoordinatorEngine implements AutoCloseable {
         return transactions.start(terms);
     }
 
+    /** As {@link #start}, for a transaction that may never need the log. Call {@link #requireReady} before any vote. */
+    public TxnStart startWithoutLog(TxnTerms terms) {
+        return new TxnStart(terms, runtime.nanoTime(), runtime.deadline(terms.timeout()));
+    }
+
     /**
      * Accepts a transaction whose branches are complete. If this method throws, the run has not begun, and no branch is
      * called.
@@ -220,8 +225,7 @@ public final class CoordinatorEngine implements AutoCloseable {
     /** Gives the second phase of an earlier run a moment to finish, unless the settings turn that wait off. */
     public void awaitEarlierRun(String gid) {
         TxnTerms terms = configured(TxnTerms.DEFAULTS);
-        TxnStart now = new TxnStart(terms, runtime.nanoTime(), runtime.deadline(terms.timeout()));
-        new Phase2Wait(gid, now, runtime).forOtherRun();
+        new Phase2Wait(gid, startWithoutLog(terms), runtime).forOtherRun();
     }
 
     /** Rejects a gid that another kind of transaction has committed. */

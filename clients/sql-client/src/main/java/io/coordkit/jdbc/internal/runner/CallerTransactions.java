@@ -193,10 +193,9 @@ public final class CallerTransactions {
 
     private void markRollbackOnly(Connection connection, Throwable failure) {
         try {
-            JoiningSource.handleBehind(connection).ifPresent(handle -> handle.abort(failure));
-            framework
-                    .transactionOn(source)
-                    .filter(open -> open.owns(connection))
+            JoiningSource.transactionOf(connection)
+                    .<ThreadTransaction>map(own -> own)
+                    .or(() -> ThreadTransaction.on(source).filter(open -> open.owns(connection)))
                     .ifPresent(open -> open.fail(failure));
         } catch (RuntimeException alsoFailed) {
             failure.addSuppressed(alsoFailed);

@@ -267,6 +267,16 @@ public final class CommitBlocker {
         requireCommittable(() -> own().dialect().requireCommittable(own()));
     }
 
+    /** Fails if a statement that is still open has rows in its batch. Whoever has added them expects them to be stored. */
+    public void requireSentBatches() throws SQLException {
+        if (!unsentBatches.isEmpty()) {
+            throw new SQLTransactionRollbackException(
+                    "Transaction '" + gid + "' has ended with a batch that was never sent. Call executeBatch, or"
+                            + " flushStatements of MyBatis, inside the transaction",
+                    "40000");
+        }
+    }
+
     /** Asks the database whether it would commit, like {@link Dialect#requireCommittable}. */
     @FunctionalInterface
     public interface Check {

@@ -1,8 +1,14 @@
 package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.framework.JoiningSource;
+import io.coordkit.internal.framework.OwnTransaction;
+import io.coordkit.internal.sql.WatchedConnection;
+import io.coordkit.txn.TxnException;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.WeakHashMap;
 import java.util.stream.Stream;
@@ -32,7 +38,32 @@ public final class JoiningSources {
                 .orElseGet(() -> all().filter(each -> each.pool().equals(JoiningSource.poolOf(source))));
     }
 
-    public static Stream<JoiningSource> all() {
+    public static boolean exist() {
+        synchronized (ALL) {
+            return !ALL.isEmpty();
+        }
+    }
+
+    /** Returns a connection of the transaction, if the source is or has a joining source that takes part in it. */
+    public static Optional<Connection> connection(OwnTransaction transaction, DataSource source) {
+        JoiningSource joining = of(source).filter(transaction::covers).findAny().orElse(null);
+        try {
+            return joining == null ? Optional.empty() : Optional.of(transaction.branch(joining));
+        } catch (SQLException e) {
+            throw new TxnException(String.valueOf(e.getMessage()), e);
+        }
+    }
+
+    /** Wraps a connection so that it runs a check before each statement that may write. */
+    public static Connection beforeWrites(Connection connection, CommitBlocker.Check check) {
+        return WatchedConnection.of(connection, sql -> {
+            if (UserSql.mayWrite(sql, connection)) {
+                check.run();
+            }
+        });
+    }
+
+    private static Stream<JoiningSource> all() {
         synchronized (ALL) {
             return List.copyOf(ALL).stream();
         }

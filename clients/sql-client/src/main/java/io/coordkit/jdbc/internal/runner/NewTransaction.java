@@ -3,6 +3,7 @@ package io.coordkit.jdbc.internal.runner;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.budget.BudgetPermit;
 import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.framework.OwnTransaction;
 import io.coordkit.internal.framework.TransactionScope;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.Statements;
@@ -183,6 +184,7 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
 
     private Connection begin(Statements sql) {
         attempts.push(new LocalTransaction(sql, name));
+        steps.add(new JoinedStep(runner.client.source(), local()));
         return local().connection();
     }
 
@@ -191,22 +193,23 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
     }
 
     @Override
+    public OwnTransaction own() {
+        return steps.getLast();
+    }
+
+    @Override
     public void work() throws SQLException {
         BudgetPermit.connected();
         runner.routing.watch(local());
-        JoinedStep step = new JoinedStep(runner.client.source(), local());
-        steps.add(step);
-        local().last(step::check);
-        TransactionScope scope = TransactionScope.of(step);
+        JoinedStep step = steps.getLast();
+        local().last(() -> step.inScope(step::check));
         try {
-            result = work.run(local());
+            step.inScope(() -> result = work.run(local()));
         } catch (SQLException | RuntimeException e) {
             if (abandonment != null) {
                 throw abandonment;
             }
             throw e;
-        } finally {
-            scope.end();
         }
         local().requireNotRolledBack();
     }

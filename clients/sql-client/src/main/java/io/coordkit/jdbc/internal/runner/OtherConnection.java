@@ -1,6 +1,5 @@
 package io.coordkit.jdbc.internal.runner;
 
-import io.coordkit.internal.sql.SqlText;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.WatchedConnection;
 import io.coordkit.jdbc.internal.SameDatabase;
@@ -32,7 +31,7 @@ final class OtherConnection {
     private void check(String sql) throws SQLException {
         // A transaction-aware data source returns the transaction's own connection.
         if (!isElsewhere
-                && SqlText.read(sql, own.dialect().syntax()).writes()
+                && UserSql.mayWrite(sql, own.connection())
                 && LocalTransaction.of(other).isEmpty()) {
             isElsewhere = !SameDatabase.isSharedBy(own, other);
             if (!isElsewhere) {

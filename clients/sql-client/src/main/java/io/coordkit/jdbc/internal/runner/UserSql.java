@@ -17,6 +17,8 @@ final class UserSql {
     private static final Pattern FIRST_WORD = Pattern.compile(
             "\\s*+(?:(?<read>SELECT)|(?<rows>UPDATE|DELETE)|INSERT|MERGE|REPLACE)\\b", Pattern.CASE_INSENSITIVE);
 
+    private static final Pattern PROCEDURE = Pattern.compile("^[{?= ]*(CALL|EXECUTE|DO)\\b");
+
     /** How a statement may change rows. */
     enum Change {
         NONE,
@@ -41,13 +43,16 @@ final class UserSql {
         this.mayEndTransaction = mayEndTransaction;
     }
 
-    /** Whether the text may change rows. Sends no statement. */
-    static boolean writes(String sql, Connection connection) throws SQLException {
+    /** Whether the text may change rows, as a procedure may too. Sends no statement. */
+    static boolean mayWrite(String sql, Connection connection) throws SQLException {
         Matcher first = FIRST_WORD.matcher(sql);
-        boolean isObvious = TransactionRules.isPlain(sql) && first.lookingAt();
-        return isObvious
-                ? first.group("read") == null
-                : SqlText.read(sql, Dialect.of(connection).syntax()).writes();
+        if (TransactionRules.isPlain(sql) && first.lookingAt()) {
+            return first.group("read") == null;
+        }
+        SqlText text = SqlText.read(sql, Dialect.of(connection).syntax());
+        return text.writes()
+                || text.hasCodeComment()
+                || text.statements().stream().anyMatch(PROCEDURE.asPredicate());
     }
 
     Change change(Statements session) throws SQLException {

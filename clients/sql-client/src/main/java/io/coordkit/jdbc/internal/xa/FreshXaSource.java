@@ -3,6 +3,7 @@ package io.coordkit.jdbc.internal.xa;
 import java.io.PrintWriter;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
 import javax.sql.XAConnection;
@@ -13,8 +14,17 @@ import org.jspecify.annotations.Nullable;
 public final class FreshXaSource implements XADataSource {
     private final Supplier<XADataSource> sources;
 
-    public FreshXaSource(Supplier<XADataSource> sources) {
+    private final @Nullable HikariSettings pool;
+
+    /** @param pool the application's pool that the connections must resemble; null if there is none */
+    public FreshXaSource(Supplier<XADataSource> sources, @Nullable HikariSettings pool) {
         this.sources = sources;
+        this.pool = pool;
+    }
+
+    /** Returns the pool that the connections of a source resemble. */
+    public static Optional<HikariSettings> poolOf(XADataSource source) {
+        return source instanceof FreshXaSource fresh ? Optional.ofNullable(fresh.pool) : Optional.empty();
     }
 
     @Override

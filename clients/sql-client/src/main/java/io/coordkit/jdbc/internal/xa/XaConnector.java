@@ -88,7 +88,9 @@ public final class XaConnector {
 
     private void check(XaSession session) throws SQLException {
         String url = String.valueOf(session.connection().getMetaData().getURL());
-        if (!session.sourceHasLimit() && session.dialect().timeoutUnit(url).isPresent()) {
+        if (!session.sourceHasLimit()
+                && FreshXaSource.poolOf(source).isEmpty()
+                && session.dialect().timeoutUnit(url).isPresent()) {
             log.warn(
                     "The data source of database '{}' has no socketTimeout. If its server accepts connections but does"
                             + " not answer, threads that open a connection wait without limit. Set socketTimeout and"

@@ -11,6 +11,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
@@ -60,6 +61,10 @@ public final class XaSession extends LimitedStatements implements AutoCloseable 
         XAConnection physical = source.getXAConnection();
         try {
             Connection connection = physical.getConnection();
+            Optional<HikariSettings> pool = FreshXaSource.poolOf(source);
+            if (pool.isPresent()) {
+                pool.get().prepare(connection);
+            }
             int ofSource = connection.getNetworkTimeout();
             if (ofSource == 0) {
                 connection.setNetworkTimeout(Runnable::run, Math.toIntExact(answerLimit.toMillis()));
@@ -167,6 +172,13 @@ public final class XaSession extends LimitedStatements implements AutoCloseable 
         connection().setNetworkTimeout(Runnable::run, (int) Math.min(answerMillis, limit.toMillis() + 1));
         calls.run();
         connection().setNetworkTimeout(Runnable::run, answerMillis);
+    }
+
+    /** Switches the limit for an answer off or on again, unless the data source has set it. Takes no round trip. */
+    public void limitAnswers(boolean isLimited) throws SQLException {
+        if (!sourceHasLimit) {
+            connection().setNetworkTimeout(Runnable::run, isLimited ? answerMillis : 0);
+        }
     }
 
     /**

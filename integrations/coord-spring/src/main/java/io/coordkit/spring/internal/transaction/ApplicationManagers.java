@@ -1,5 +1,6 @@
 package io.coordkit.spring.internal.transaction;
 
+import io.coordkit.internal.framework.JoiningSource;
 import io.coordkit.spring.internal.ApplicationWork;
 import io.coordkit.spring.internal.CallTraces;
 import io.coordkit.spring.internal.HookBean;
@@ -143,9 +144,7 @@ public final class ApplicationManagers implements InitializingBean, DisposableBe
                     .sorted(Comparator.comparing(bean -> !isPrimary(bean.getKey())))
                     .map(Map.Entry::getValue)
                     .flatMap(manager ->
-                            DataSourceKeys.ofManager(manager)
-                                    .map(source -> new ManagedTransactions(manager, source, beans))
-                                    .stream())
+                            sourcesOf(manager).map(source -> new ManagedTransactions(manager, source, beans)))
                     .sorted(Comparator.comparing(ManagedTransactions::isOnlyJdbc))
                     .toList();
             if (isComplete) {
@@ -153,6 +152,14 @@ public final class ApplicationManagers implements InitializingBean, DisposableBe
             }
         }
         return known;
+    }
+
+    private Stream<DataSource> sourcesOf(PlatformTransactionManager manager) {
+        return DataSourceKeys.target(manager) instanceof JoiningManager
+                ? singletons(DataSource.class)
+                        .filter(source -> JoiningSource.behind(source).isPresent())
+                        .map(DataSourceKeys::of)
+                : DataSourceKeys.ofManager(manager).stream();
     }
 
     /**

@@ -1,7 +1,9 @@
 package io.coordkit.spring.internal.transaction;
 
 import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.framework.OwnTransaction;
 import io.coordkit.internal.framework.ThreadTransaction;
+import io.coordkit.spring.internal.entities.ViewSessions;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
@@ -27,13 +29,13 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
 final class BoundConnections {
     private BoundConnections() {}
 
-    /** Returns the holder of a manager's connection, or null. */
+    /** Returns what a manager binds for its connections, or null. */
     static @Nullable Object holderOf(TransactionExecution execution) {
         return execution instanceof DefaultTransactionStatus status
                         && status.getTransaction() instanceof JdbcTransactionObjectSupport jdbc
                         && jdbc.hasConnectionHolder()
                 ? jdbc.getConnectionHolder()
-                : null;
+                : JoiningManager.transactionOf(execution);
     }
 
     static Optional<ThreadTransaction> transactionOn(DataSource source) {
@@ -55,6 +57,9 @@ final class BoundConnections {
             return Optional.of(holder.getConnection());
         }
         TransactionMark mark = transaction.mark();
+        if (mark != null && mark.holder instanceof OwnTransaction own) {
+            return own.connection(source);
+        }
         return mark != null && mark.isJta && OuterTransactions.HAS_JTA
                 ? JtaTransactions.enlisted(source)
                 : Optional.empty();
@@ -67,6 +72,9 @@ final class BoundConnections {
     static boolean mayBelongTo(SpringTransaction transaction, Connection connection) {
         ConnectionHolder holder = holderOf(transaction);
         TransactionMark mark = transaction.mark();
+        if (mark != null && mark.holder instanceof OwnTransaction own) {
+            return own.owns(connection);
+        }
         return holder == null ? mark != null && mark.isJta : holds(holder, connection);
     }
 
@@ -99,7 +107,10 @@ final class BoundConnections {
     }
 
     static boolean hasEnded(DataSource source) {
-        return endedHolder(source) != null || isAfterCompletion();
+        return endedHolder(source) != null
+                || isAfterCompletion()
+                || TransactionSynchronizationManager.getResourceMap().values().stream()
+                        .anyMatch(each -> each instanceof OwnTransaction own && own.hasEnded());
     }
 
     /** Holds for any manager, also for that of JTA, which binds no connection. */
@@ -118,7 +129,10 @@ final class BoundConnections {
             return Optional.of(holder.getConnection());
         }
         if (isAfterCompletion()) {
-            BoundHandles.returnIdleConnections();
+            if (OuterTransactions.HAS_HIBERNATE) {
+                ViewSessions.returnIdleConnections(
+                        TransactionSynchronizationManager.getResourceMap().values());
+            }
             holder.requested();
             holder.released(); // the holder now asks the session again
         }
@@ -144,7 +158,7 @@ final class BoundConnections {
     private static @Nullable ConnectionHolder holderOf(SpringTransaction transaction) {
         TransactionMark mark = transaction.mark();
         if (mark != null) {
-            return (ConnectionHolder) mark.holder;
+            return mark.holder instanceof ConnectionHolder holder ? holder : null;
         }
         List<ConnectionHolder> unmarked =
                 List.copyOf(TransactionSynchronizationManager.getResourceMap().keySet()).stream()
@@ -159,7 +173,9 @@ final class BoundConnections {
 
     /** {@code JdbcTemplate} and the manager of JDBC both synchronize their holders. The manager of JPA does not. */
     private static boolean isOfUnannounced(DataSource source, ConnectionHolder holder) {
-        return !(holder instanceof OtherDataSource || holder instanceof ThreadBoundConnection)
+        return !(holder instanceof OtherDataSource
+                        || holder instanceof ThreadBoundConnection
+                        || holder instanceof PlainConnection)
                 && TransactionMark.of(holder) == null
                 && (!holder.isSynchronizedWithTransaction() || new JdbcManager(source).hasTransaction());
     }

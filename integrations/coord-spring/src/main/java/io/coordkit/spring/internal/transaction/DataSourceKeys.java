@@ -3,7 +3,6 @@ package io.coordkit.spring.internal.transaction;
 import io.coordkit.internal.framework.JoiningSource;
 import io.coordkit.internal.framework.WatchedSource;
 import java.lang.reflect.Method;
-import java.sql.Connection;
 import java.util.Objects;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -42,11 +41,6 @@ final class DataSourceKeys {
     /** Whether these keys differ only because one is a joining source for the other's pool. */
     static boolean areTwins(DataSource one, DataSource other) {
         return !one.equals(other) && JoiningSource.poolOf(one).equals(JoiningSource.poolOf(other));
-    }
-
-    /** Returns the connection to bind for the key, in a step or in local work. */
-    static Connection toBind(DataSource key, Connection lent) {
-        return key instanceof JoiningSource joining ? joining.guarded(lent) : lent;
     }
 
     /** Returns the manager behind its proxy, if it has one. */

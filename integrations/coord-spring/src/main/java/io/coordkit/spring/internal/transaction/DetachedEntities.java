@@ -32,7 +32,7 @@ final class DetachedEntities {
         Stream.concat(managers.stream().flatMap(ManagedTransactions::keys), ofBeans)
                 .flatMap(DetachedEntities::ofHibernate)
                 .distinct()
-                .filter(factory -> !own.contains(factory))
+                .filter(factory -> !own.contains(factory) && !HibernateJta.takesPart(factory, transaction.own()))
                 .map(LoadedEntities::new)
                 .forEach(loaded -> {
                     duringWork.atClose(loaded::close);

@@ -76,7 +76,7 @@ record HibernateSessions(EntityManagerFactory factory, SessionFactory hibernate)
 
     /** Whether such a session of this factory has loaded entities. */
     static boolean hasEntitiesInView(Object factory) {
-        return TransactionSynchronizationManager.getResource(factory) instanceof EntityManagerHolder holder
+        return BoundResources.peek(factory) instanceof EntityManagerHolder holder
                 && !OuterTransactions.isInTransaction(holder)
                 && holder.getEntityManager().getDelegate() instanceof Session session
                 && session.getStatistics().getEntityCount() > 0;

@@ -2,6 +2,7 @@ package io.coordkit.spring.internal.transaction;
 
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.framework.JoiningSource;
 import io.coordkit.internal.logging.Causes;
 import io.coordkit.internal.sql.SqlFailureKind;
 import java.sql.Connection;
@@ -79,6 +80,16 @@ public final class ManagedTransactions {
             PlatformTransactionManager manager,
             @Nullable DataSource chosen,
             ListableBeanFactory beans) {
+        if (DataSourceKeys.target(manager) instanceof JoiningManager) {
+            DataSource source =
+                    chosen == null ? beans.getBeanProvider(DataSource.class).getIfUnique() : chosen;
+            if (source == null || JoiningSource.behind(source).isEmpty()) {
+                throw new ConfigurationException("Participant '" + participant + "' cannot start. Its transaction"
+                        + " manager serves the databases of two-phase commit. Name one of their beans by dataSource"
+                        + " of @Participant, or another manager by transactionManager");
+            }
+            return new ManagedTransactions(manager, DataSourceKeys.of(source), beans);
+        }
         List<DataSource> shared = Objects.requireNonNull(template(manager).execute(status -> {
             Stream<?> candidates = chosen == null
                     ? TransactionSynchronizationManager.getResourceMap().keySet().stream()
@@ -132,7 +143,11 @@ public final class ManagedTransactions {
 
     /** Whether the manager can never begin on a connection of Coordkit. */
     boolean keepsOwnConnection() {
-        return !isOnlyJdbc() && sessions.isEmpty();
+        return !isOnlyJdbc() && !isJoining() && sessions.isEmpty();
+    }
+
+    private boolean isJoining() {
+        return DataSourceKeys.target(manager) instanceof JoiningManager;
     }
 
     /** The keys under which the manager binds its resources. */
@@ -149,27 +164,31 @@ public final class ManagedTransactions {
             bound.replace(source, null);
             if (isOnlyJdbc()) {
                 transaction.onLentConnection(lent -> {
-                    bound.replace(source, new ConnectionHolder(DataSourceKeys.toBind(source, lent)));
-                    execute(ofPart, transaction, outer, true);
+                    bound.replace(source, new ConnectionHolder(lent));
+                    execute(ofPart, transaction, outer, lent);
                 });
+            } else if (isJoining()) {
+                unlessEntitiesAreLost(
+                        TransactionSynchronizationManager.getResourceMap().keySet().stream(),
+                        () -> transaction.onLentConnection(lent -> execute(ofPart, transaction, outer, lent)));
             } else if (sessions.isPresent() && !sessions.get().isOpenInView()) {
                 transaction.onLentConnection(
-                        lent -> sessions.get().run(lent, () -> execute(ofPart, transaction, outer, true)));
+                        lent -> sessions.get().run(lent, () -> execute(ofPart, transaction, outer, lent)));
             } else {
-                onOwnConnection(ofPart, transaction, outer);
+                unlessEntitiesAreLost(
+                        keys(),
+                        () -> transaction.onFrameworkConnection(
+                                () -> execute(ofPart, transaction, outer, null),
+                                () -> AttemptWithoutManager.commits(this, ofPart, transaction)));
             }
         }
     }
 
     /** A rollback detaches the entities of a request. A retry would then commit without the work's changes to them. */
-    private void onOwnConnection(
-            DataSource ofPart, ApplicationFramework.Transaction transaction, OuterTransactions outer)
-            throws SQLException {
-        boolean hasEntities = hasHibernate && keys().anyMatch(HibernateSessions::hasEntitiesInView);
+    private void unlessEntitiesAreLost(Stream<Object> keys, StepSynchronization.Part transaction) throws SQLException {
+        boolean hasEntities = hasHibernate && keys.toList().stream().anyMatch(HibernateSessions::hasEntitiesInView);
         try {
-            transaction.onFrameworkConnection(
-                    () -> execute(ofPart, transaction, outer, false),
-                    () -> AttemptWithoutManager.commits(this, ofPart, transaction));
+            transaction.run();
         } catch (SQLException | RuntimeException e) {
             if (hasEntities && SqlFailureKind.of(e) == SqlFailureKind.CONFLICT) {
                 throw new SQLTransactionRollbackException(
@@ -183,13 +202,21 @@ public final class ManagedTransactions {
         }
     }
 
+    /** @param ofCoordkit null if the manager borrows the connection */
     private boolean execute(
-            DataSource ofPart, ApplicationFramework.Transaction transaction, OuterTransactions outer, boolean isLent)
+            DataSource ofPart,
+            ApplicationFramework.Transaction transaction,
+            OuterTransactions outer,
+            @Nullable Connection ofCoordkit)
             throws SQLException {
-        StepSynchronization step = new StepSynchronization(transaction, !isOnlyJdbc());
+        StepSynchronization step = new StepSynchronization(transaction, !isOnlyJdbc() && !isJoining());
+        Connection joined = isJoining() ? ofCoordkit : null;
         try (BoundResources duringWork = new BoundResources()) {
-            template(manager)
+            (joined == null ? template(manager) : new JoiningManager.OnStep(manager, transaction.own(), joined))
                     .executeWithoutResult(status -> step.run(status, () -> {
+                        if (joined != null) {
+                            duringWork.replace(source, ThreadBoundConnection.joinable(joined));
+                        }
                         Connection ofManager = holder(source)
                                 .orElseThrow(() ->
                                         new ConfigurationException("The transaction cannot run. " + notShared(manager)))
@@ -201,11 +228,10 @@ public final class ManagedTransactions {
                                 keys().toList(),
                                 hasOtherManagers,
                                 outer.isOfStarter));
-                        Connection lent = isLent ? ofManager : transaction.adopt(ofManager);
+                        Connection lent = ofCoordkit != null ? ofManager : transaction.adopt(ofManager);
 
                         if (onlyShowsConnection) {
-                            duringWork.replace(
-                                    source, ThreadBoundConnection.joinable(DataSourceKeys.toBind(source, lent)));
+                            duringWork.replace(source, ThreadBoundConnection.joinable(lent));
                         }
                         if (!source.equals(DataSourceKeys.of(ofPart))) {
                             duringWork.replace(DataSourceKeys.of(ofPart), new ThreadBoundConnection(lent));

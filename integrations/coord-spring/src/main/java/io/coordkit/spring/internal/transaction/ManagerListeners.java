@@ -31,12 +31,19 @@ public final class ManagerListeners implements BeanPostProcessor, PriorityOrdere
         return bean;
     }
 
-    static PlatformTransactionManager watched(AbstractPlatformTransactionManager manager) {
+    /** Returns the listeners of a manager without those of {@link #watched}. */
+    static List<TransactionExecutionListener> ofOthers(AbstractPlatformTransactionManager manager) {
+        return manager.getTransactionExecutionListeners().stream()
+                .filter(each -> !(each instanceof Announcer || each instanceof Marker))
+                .toList();
+    }
+
+    public static PlatformTransactionManager watched(AbstractPlatformTransactionManager manager) {
         // The application's own collection may be immutable.
         List<TransactionExecutionListener> all = new ArrayList<>(manager.getTransactionExecutionListeners());
         all.add(0, new Announcer(manager));
         all.add(1, new Marker(manager instanceof JtaTransactionManager));
-        all.add(new BodyWarnings(manager));
+
         if (OuterTransactions.HAS_JTA) {
             JtaTransactions.listenerFor(manager).ifPresent(all::add);
         }
@@ -54,6 +61,9 @@ public final class ManagerListeners implements BeanPostProcessor, PriorityOrdere
 
         @Override
         public void beforeCommit(TransactionExecution execution) {
+            if (JoiningManager.transactionOf(execution) instanceof SpanningTransaction spanning) {
+                spanning.flushQuietly(); // it may wait for rows, so the checks of locks come afterwards
+            }
             TransactionMark mark = TransactionMark.innermost();
             if (mark != null
                     && execution.isNewTransaction()
@@ -81,6 +91,7 @@ public final class ManagerListeners implements BeanPostProcessor, PriorityOrdere
         public void beforeBegin(TransactionExecution execution) {
             TransactionBoundary.beforeBegin(execution);
             OtherDataSource.beforeBegin(manager, execution);
+            PlainConnection.beforeBegin(manager, execution);
         }
 
         @Override

@@ -2,8 +2,6 @@ package io.coordkit.spring.internal.transaction;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.internal.framework.ApplicationFramework;
-import io.coordkit.internal.framework.JoiningSource;
-import io.coordkit.internal.framework.TransactionScope;
 import io.coordkit.internal.sql.SqlFailureKind;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -142,9 +140,7 @@ final class OtherDataSource extends ConnectionHolder {
         }
         try {
             Connection borrowed = transaction.borrowFrom(source, this::refuse);
-            boolean isHandle = TransactionScope.bodies().findAny().isPresent()
-                    && JoiningSource.behind(source).isPresent();
-            kept = keepsConnection && !isHandle ? borrowed : null; // a handle ends with its body
+            kept = keepsConnection ? borrowed : null;
             return borrowed;
         } catch (SQLException e) {
             throw new CannotGetJdbcConnectionException("The data source gave no connection", e);

@@ -1,6 +1,7 @@
 package io.coordkit.spring.internal.transaction;
 
 import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.framework.JoiningSource;
 import io.coordkit.spring.internal.entities.CallerEntities;
 import io.coordkit.spring.internal.entities.ViewSessions;
 import java.sql.SQLException;
@@ -87,6 +88,17 @@ final class OuterTransactions implements AutoCloseable {
             outer.close();
             throw e;
         }
+    }
+
+    /** Suspends the callbacks, and lets joining sources lend anew. Code in a body can still use the other connections. */
+    static OuterTransactions pauseForBody() {
+        OuterTransactions outer = new OuterTransactions(false);
+        outer.suspend();
+        List.copyOf(TransactionSynchronizationManager.getResourceMap().keySet()).stream()
+                .filter(key -> key instanceof DataSource source
+                        && JoiningSource.behind(source).isPresent())
+                .forEach(key -> outer.hidden.replace(key, null));
+        return outer;
     }
 
     /** As {@link #hideAll}, for local work. */

@@ -2,6 +2,7 @@ package io.coordkit.spring.internal.transaction;
 
 import io.coordkit.StepHook;
 import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.framework.OwnTransaction;
 import io.coordkit.internal.framework.ThreadTransaction;
 import io.coordkit.internal.logging.LogContext;
 import io.coordkit.spring.internal.entities.WaitingCaller;
@@ -147,16 +148,7 @@ public class SpringFramework implements ApplicationFramework {
     }
 
     @Override
-    public void releaseHandles(boolean flushes) {
-        if (HAS_JDBC) {
-            BoundHandles.release(flushes);
-        }
-    }
-
-    @Override
-    public void returnIdleConnections() {
-        if (HAS_JDBC) {
-            BoundHandles.returnIdleConnections();
-        }
+    public Body enter(OwnTransaction body) {
+        return HAS_JDBC ? BodySynchronization.enter(body) : ApplicationFramework.super.enter(body);
     }
 }

@@ -33,7 +33,7 @@ class ThreadBoundConnection extends ConnectionHolder {
                         ApplicationManagers.beansOfAllApplications(DataSource.class))
                 .filter(other -> DataSourceKeys.areTwins(key, other))
                 .distinct()
-                .forEach(twin -> bound.replace(twin, joinable(DataSourceKeys.toBind(twin, lent))));
+                .forEach(twin -> bound.replace(twin, joinable(lent)));
     }
 
     /** Whether a manager that has joined wants a rollback. */
@@ -58,7 +58,7 @@ class ThreadBoundConnection extends ConnectionHolder {
         transaction.onLentConnection(lent -> {
             try (BoundResources bound = new BoundResources()) {
                 DataSource key = DataSourceKeys.of(source);
-                bound.replace(key, new ThreadBoundConnection(DataSourceKeys.toBind(key, lent)));
+                bound.replace(key, new ThreadBoundConnection(lent));
                 bindTwins(key, lent, bound);
                 outer.refuseUse(bound, transaction);
                 if (transaction.isByUrl()) {

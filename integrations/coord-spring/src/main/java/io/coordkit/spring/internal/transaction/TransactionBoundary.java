@@ -19,7 +19,7 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  */
 final class TransactionBoundary implements TransactionSynchronization {
     private static final Logger log = LoggerFactory.getLogger(TransactionBoundary.class);
-    private static final String MUST_STAY =
+    static final String MUST_STAY =
             "REQUIRES_NEW, NOT_SUPPORTED and other transaction managers are not allowed in a transaction"
                     + " that Coordkit runs. Their writes would be repeated with its code. Let the method join the"
                     + " transaction, or call it after the commit";
@@ -59,9 +59,14 @@ final class TransactionBoundary implements TransactionSynchronization {
      * the code catches the exception.
      */
     static IllegalStateException forbidden(ApplicationFramework.Transaction transaction, String reason) {
-        IllegalStateException refusal = new IllegalStateException(reason, new SQLFeatureNotSupportedException(reason));
+        IllegalStateException refusal = refusal(reason);
         transaction.refuse(refusal);
         return refusal;
+    }
+
+    /** As {@link #forbidden}, but only its cause shows that a repetition is useless. */
+    static IllegalStateException refusal(String reason) {
+        return new IllegalStateException(reason, new SQLFeatureNotSupportedException(reason));
     }
 
     IllegalStateException forbidden(String reason) {

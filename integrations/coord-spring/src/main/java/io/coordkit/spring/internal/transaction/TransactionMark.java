@@ -15,7 +15,10 @@ import org.springframework.transaction.support.TransactionSynchronizationManager
  * transaction has ended, because it keeps everything bound while the listeners run. Needs {@code spring-tx}.
  */
 final class TransactionMark implements TransactionSynchronization {
-    /** The holder of the transaction's connection; null for a manager of JTA, or of no SQL database. */
+    /**
+     * The holder of the transaction's connection, or the transaction of a {@link JoiningManager}. Null for a manager of JTA, or
+     * of no SQL database.
+     */
     final @Nullable Object holder;
 
     final boolean isJta;

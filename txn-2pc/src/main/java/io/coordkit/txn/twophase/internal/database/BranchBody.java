@@ -14,12 +14,16 @@ final class BranchBody {
     private final CommitBlocker blocker;
     private final RestrictedConnection lent;
 
-    BranchBody(PooledXa connection, String gid, boolean readOnly) {
+    BranchBody(PooledXa connection, String gid, BranchMode mode, SnapshotWatch.Restart restart) {
         this.connection = connection;
         this.watch = new SessionWatch(connection.forBody(), connection.server());
         this.blocker = new CommitBlocker(watch.connection(), gid, inDoubt -> {});
-        this.lent = new RestrictedConnection(
-                readOnly ? watch.connection() : SnapshotWatch.onLent(watch.connection(), false), blocker);
+        Connection watched = switch (mode.access()) {
+            case READ_ONLY, READING -> watch.connection();
+            case WRITING -> SnapshotWatch.onBranch(watch.connection(), restart);
+            case GUARDED -> SnapshotWatch.onLent(watch.connection(), false);
+        };
+        this.lent = new RestrictedConnection(watched, blocker);
     }
 
     Connection lent() {
@@ -58,6 +62,7 @@ final class BranchBody {
 
     private void requireCommittable(CommitBlocker.Check check) throws XAException {
         try {
+            blocker.requireSentBatches();
             blocker.requireCommittable(check);
         } catch (SQLException e) {
             throw XaErrors.rolledBack(String.valueOf(e.getMessage()), e);

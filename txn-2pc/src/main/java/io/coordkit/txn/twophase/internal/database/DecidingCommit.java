@@ -41,15 +41,9 @@ interface DecidingCommit {
      */
     boolean isPossible(LocatedLog log, Duration timeLeftAtBegin, Duration timeLeft);
 
-    /** Call this before each branch begins. */
-    default void beforeBranch(Duration timeLeft) throws SQLException {}
-
     /** Lets the branch stay open while the others vote. Either {@link #run} or a rollback must follow. */
     default void hold(Duration timeLeft) throws XAException, SQLException {}
 
     /** After a failure, close the connection: only the log knows the result. */
     Result run(BranchXid xid, RowUpdate insert, VotePlan plan) throws XAException, SQLException;
-
-    /** Call this after each branch has ended. */
-    default void afterBranch() throws SQLException {}
 }

@@ -7,6 +7,7 @@ import io.coordkit.sql.DatabaseKind;
 import io.coordkit.txn.twophase.internal.XaSuitability;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Optional;
@@ -71,7 +72,9 @@ final class H2Xa implements XaDialect {
                 false,
                 DecidingCommit.NEVER,
                 null,
-                null);
+                null,
+                null,
+                new SessionLevel(session.connection()));
     }
 
     /** False, because closing a connection waits until its statement has ended. */
@@ -87,7 +90,9 @@ final class H2Xa implements XaDialect {
 
     /** H2 has no read-only transactions, so it accepts writes in every branch. */
     @Override
-    public void start(PooledXa connection, BranchXid xid, boolean readOnly) throws XAException {
+    public void start(PooledXa connection, BranchXid xid, BranchMode mode, Duration timeLeft)
+            throws XAException, SQLException {
+        connection.level().beforeBranch(mode);
         connection.xa().start(xid, XAResource.TMNOFLAGS);
     }
 
@@ -101,7 +106,9 @@ final class H2Xa implements XaDialect {
     public void restoreRole(PooledXa connection, boolean sessionChanged) {}
 
     @Override
-    public void reset(Statements sql, boolean readOnly) {}
+    public void reset(PooledXa connection, BranchMode mode) throws SQLException {
+        connection.level().afterBranch(mode);
+    }
 
     /**
      * Whether the branch has changed or locked rows. H2 treats the locks of {@code SELECT ... FOR UPDATE} as changes.

@@ -52,11 +52,6 @@ final class MySqlDecidingCommit implements DecidingCommit {
     }
 
     @Override
-    public void beforeBranch(Duration timeLeft) throws SQLException {
-        waitTimeout.beforeBranch(timeLeft);
-    }
-
-    @Override
     public void hold(Duration timeLeft) throws XAException, SQLException {
         session.within(timeLeft, () -> waitTimeout.shortenTo(timeLeft));
     }
@@ -104,10 +99,5 @@ final class MySqlDecidingCommit implements DecidingCommit {
         }
         log.debug("The database has rejected the insert of a decision, so the branch is prepared instead", e);
         return Result.REJECTED;
-    }
-
-    @Override
-    public void afterBranch() throws SQLException {
-        waitTimeout.afterBranch();
     }
 }

@@ -118,7 +118,9 @@ final class MySqlXa implements XaDialect {
                         ? new MySqlDecidingCommit(session, opened.proximity(), waitTimeout)
                         : DecidingCommit.NEVER,
                 opened.flags(),
-                opened.proximity());
+                opened.proximity(),
+                waitTimeout,
+                new SessionLevel(session.connection()));
     }
 
     private record Opened(long number, String role, ReadOnlyFlags flags, LogProximity proximity, String version) {}
@@ -152,8 +154,11 @@ final class MySqlXa implements XaDialect {
     }
 
     @Override
-    public void start(PooledXa connection, BranchXid xid, boolean readOnly) throws XAException, SQLException {
-        if (readOnly) {
+    public void start(PooledXa connection, BranchXid xid, BranchMode mode, Duration timeLeft)
+            throws XAException, SQLException {
+        requireNonNull(connection.waitTimeout()).beforeBranch(mode, timeLeft);
+        connection.level().beforeBranch(mode);
+        if (mode.isReadOnly()) {
             setReadOnly(connection.session(), true);
         } else {
             requireNonNull(connection.flags()).refresh(connection.session());
@@ -179,9 +184,11 @@ final class MySqlXa implements XaDialect {
     }
 
     @Override
-    public void reset(Statements sql, boolean readOnly) throws SQLException {
-        if (readOnly) {
-            setReadOnly(sql, false);
+    public void reset(PooledXa connection, BranchMode mode) throws SQLException {
+        requireNonNull(connection.waitTimeout()).afterBranch();
+        connection.level().afterBranch(mode);
+        if (mode.isReadOnly()) {
+            setReadOnly(connection.session(), false);
         }
     }
 

@@ -58,11 +58,11 @@ final class OpenBranches {
      *
      * @param reclaim see {@link XaPool#borrow(Supplier, Runnable)}
      */
-    XaBranch begin(BranchXid.Naming naming, boolean readOnly, Supplier<Duration> timeLeft, @Nullable Runnable reclaim) {
+    XaBranch begin(BranchXid.Naming naming, BranchMode mode, Supplier<Duration> timeLeft, @Nullable Runnable reclaim) {
         registration.requireComplete();
         PooledXa connection = pool.borrow(timeLeft, reclaim);
         try {
-            return begin(connection, naming, readOnly, timeLeft.get());
+            return begin(connection, naming, mode, timeLeft.get());
         } catch (XAException | SQLException e) {
             boolean isLost = !connection.session().isValid();
             pool.discard(connection);
@@ -73,18 +73,18 @@ final class OpenBranches {
         }
         PooledXa other = pool.borrow(timeLeft, reclaim);
         try {
-            return begin(other, naming, readOnly, timeLeft.get());
+            return begin(other, naming, mode, timeLeft.get());
         } catch (XAException | SQLException e) {
             pool.discard(other);
             throw notBegun(e);
         }
     }
 
-    private XaBranch begin(PooledXa connection, BranchXid.Naming naming, boolean readOnly, Duration timeLeft)
+    private XaBranch begin(PooledXa connection, BranchXid.Naming naming, BranchMode mode, Duration timeLeft)
             throws XAException, SQLException {
         try {
             BranchXid xid = naming.name(connection.number()).ownedBy(registration.owner());
-            XaBranch branch = XaBranch.begin(connection, xid, prepared, registration.marker(), readOnly, timeLeft);
+            XaBranch branch = XaBranch.begin(connection, xid, prepared, registration.marker(), mode, timeLeft);
             open.put(Key.of(branch), branch);
             return branch;
         } catch (RuntimeException e) {

@@ -61,6 +61,7 @@ public final class OpenDatabase implements OwnDatabase {
     private final BranchPreparation preparation;
     private final BranchCompletion completion;
     private final ThreadPoolExecutor workers;
+    private final JoinedPools pools;
 
     private OpenDatabase(
             XaDatabase database,
@@ -79,6 +80,7 @@ public final class OpenDatabase implements OwnDatabase {
         this.open = new OpenBranches(name, registration, pool, abandoned, prepared);
         this.preparation = new BranchPreparation(name, open, prepared);
         this.completion = new BranchCompletion(name, registration, open, prepared);
+        this.pools = new JoinedPools(database, connections);
         this.workers = Threads.ofOpener().pool("coordkit-xa-" + name, database.maxConnections(), QUEUE);
     }
 
@@ -162,6 +164,10 @@ public final class OpenDatabase implements OwnDatabase {
         return registration.server();
     }
 
+    public JoinedPools pools() {
+        return pools;
+    }
+
     /** The names that are stored in this database. */
     public ResourceName names() {
         return registration.names();
@@ -190,17 +196,18 @@ public final class OpenDatabase implements OwnDatabase {
     /**
      * Begins a branch.
      *
-     * @param readOnly whether the branch only reads; it then ends with its vote
+     *
      * @param timeLeft the rest of the transaction's timeout; zero once it is over
      * @throws TxnException if no connection is free, or the database does not begin the branch in time
      */
-    public XaBranch begin(BranchXid.Naming naming, boolean readOnly, Supplier<Duration> timeLeft) {
-        return open.begin(naming, readOnly, timeLeft, null);
+    public XaBranch begin(BranchXid.Naming naming, BranchMode mode, Supplier<Duration> timeLeft) {
+        return open.begin(naming, mode, timeLeft, null);
     }
 
     /** Begins a participant's branch, on a thread that no caller depends on. Only the limits of this database apply. */
     public XaBranch begin(BranchXid.Naming naming, boolean readOnly) {
-        return open.begin(naming, readOnly, () -> BEYOND_ALL_LIMITS, this::reclaimConnections);
+        BranchMode mode = BranchMode.of(readOnly ? BranchMode.Access.READ_ONLY : BranchMode.Access.GUARDED);
+        return open.begin(naming, mode, () -> BEYOND_ALL_LIMITS, this::reclaimConnections);
     }
 
     /**

@@ -24,6 +24,7 @@ import org.jspecify.annotations.Nullable;
  *     CoordinatorOptions#lazyBegin}
  * @param flags null unless the server is MySQL or MariaDB
  * @param proximity null unless the server is MySQL or MariaDB
+ * @param waitTimeout null unless the server is MySQL or MariaDB
  */
 record PooledXa(
         XaDialect server,
@@ -37,7 +38,9 @@ record PooledXa(
         boolean beginsLazily,
         DecidingCommit decidingCommit,
         @Nullable ReadOnlyFlags flags,
-        @Nullable LogProximity proximity)
+        @Nullable LogProximity proximity,
+        @Nullable WaitTimeout waitTimeout,
+        SessionLevel level)
         implements XaPool.Member {
     /** Does {@link XaDialect#requireCommittable}, {@link XaDialect#restoreRole} and the prepare in one round trip. */
     @FunctionalInterface

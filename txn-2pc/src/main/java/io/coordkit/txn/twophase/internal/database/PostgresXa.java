@@ -12,6 +12,7 @@ import io.coordkit.txn.twophase.internal.XaSuitability;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.regex.Pattern;
@@ -152,7 +153,20 @@ final class PostgresXa implements XaDialect {
         DecidingCommit deciding =
                 isDirect ? PostgresDecidingCommit.of(session, xa, idleTimeout, check.orElse("")) : DecidingCommit.NEVER;
         return new PooledXa(
-                this, session, xa, forBody, 0, "", ownRole, checkedPrepare, beginsLazily, deciding, null, null);
+                this,
+                session,
+                xa,
+                forBody,
+                0,
+                "",
+                ownRole,
+                checkedPrepare,
+                beginsLazily,
+                deciding,
+                null,
+                null,
+                null,
+                new SessionLevel(session.connection()));
     }
 
     private static Optional<String> ownRoleWithoutPlan(Statements sql) throws SQLException {
@@ -178,13 +192,29 @@ final class PostgresXa implements XaDialect {
     }
 
     @Override
-    public void start(PooledXa connection, BranchXid xid, boolean readOnly) throws XAException, SQLException {
+    public void start(PooledXa connection, BranchXid xid, BranchMode mode, Duration timeLeft)
+            throws XAException, SQLException {
         connection.xa().start(xid, XAResource.TMNOFLAGS);
-        if (readOnly) { // the driver's setReadOnly would outlast the branch
-            connection.session().update(limits + "; SET TRANSACTION READ ONLY");
-        } else if (!connection.beginsLazily()) {
-            connection.session().update(limits);
+        List<String> settings = new ArrayList<>();
+        if (mode.hasIsolation()) {
+            settings.add("SET TRANSACTION ISOLATION LEVEL " + nameOf(mode.isolation()));
         }
+        if (mode.isReadOnly()) { // the driver's setReadOnly would outlast the branch
+            settings.add(limits + "; SET TRANSACTION READ ONLY");
+        } else if (!connection.beginsLazily() && !mode.keepsSessionLimits()) {
+            settings.add(limits);
+        }
+        if (!settings.isEmpty()) {
+            connection.session().update(String.join("; ", settings));
+        }
+    }
+
+    private static String nameOf(int isolation) {
+        return switch (isolation) {
+            case Connection.TRANSACTION_SERIALIZABLE -> "SERIALIZABLE";
+            case Connection.TRANSACTION_REPEATABLE_READ -> "REPEATABLE READ";
+            default -> "READ COMMITTED";
+        };
     }
 
     @Override
@@ -209,8 +239,8 @@ final class PostgresXa implements XaDialect {
     public void restoreRole(PooledXa connection, boolean sessionChanged) {}
 
     @Override
-    public void reset(Statements sql, boolean readOnly) throws SQLException {
-        sql.connection().setAutoCommit(true);
+    public void reset(PooledXa connection, BranchMode mode) throws SQLException {
+        connection.session().connection().setAutoCommit(true);
     }
 
     /** Does not ask the driver, which leaves out the branches of other accounts. */

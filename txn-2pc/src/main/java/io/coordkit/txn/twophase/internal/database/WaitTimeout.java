@@ -6,7 +6,8 @@ import java.time.Duration;
 
 /**
  * The {@code wait_timeout} of one session on MySQL or MariaDB. After that time without a statement, the server closes the
- * session and rolls its open branch back. The value is the database's idle timeout, except around a last-resource commit.
+ * session and rolls its open branch back. The value is the database's idle timeout, except around a last-resource
+ * commit, and in a branch that keeps the session's own limits.
  *
  * <p>Most transactions of an application have the same timeout, and so need the same value. So a connection that is in
  * constant use keeps the short value, which saves two statements each time. If the load ends, the server closes that
@@ -18,26 +19,31 @@ final class WaitTimeout {
 
     private final Statements session;
     private final long usualSeconds;
+    private final long ownSeconds;
     private volatile long seconds;
     private volatile long lastEnd = System.nanoTime() - SOON.toNanos();
     private volatile boolean isInConstantUse;
 
-    private WaitTimeout(Statements session, Duration idleTimeout) {
+    private WaitTimeout(Statements session, Duration idleTimeout, long ownSeconds) {
+        this.ownSeconds = ownSeconds;
         this.session = session;
         this.usualSeconds = idleTimeout.toSeconds();
     }
 
     /** Sets the usual value on a new connection. */
     static WaitTimeout set(Statements session, Duration idleTimeout) throws SQLException {
-        WaitTimeout timeout = new WaitTimeout(session, idleTimeout);
+        long own = session.one(row -> row.getLong(1), "SELECT @@session.wait_timeout");
+        WaitTimeout timeout = new WaitTimeout(session, idleTimeout, own);
         timeout.change(timeout.usualSeconds);
         return timeout;
     }
 
     /** Makes sure that a value of an earlier branch does not end this one before its timeout. */
-    void beforeBranch(Duration timeLeft) throws SQLException {
+    void beforeBranch(BranchMode mode, Duration timeLeft) throws SQLException {
         isInConstantUse = System.nanoTime() - lastEnd < SOON.toNanos();
-        if (seconds < roundedUp(timeLeft)) {
+        if (mode.keepsSessionLimits()) {
+            change(ownSeconds);
+        } else if (seconds < roundedUp(timeLeft) || seconds > usualSeconds) {
             change(usualSeconds);
         }
     }
@@ -52,7 +58,7 @@ final class WaitTimeout {
     }
 
     void afterBranch() throws SQLException {
-        if (!isInConstantUse) {
+        if (!isInConstantUse && seconds < usualSeconds && seconds != ownSeconds) {
             change(usualSeconds);
         }
         lastEnd = System.nanoTime();

@@ -24,6 +24,7 @@ public final class XaBranch {
     private final Payload payload;
     private final PreparedBranches prepared;
     private final MarkerRow marker;
+    private final BranchMode mode;
     private final boolean readOnly;
     private final Duration timeLeftAtBegin;
     private final BranchBody body;
@@ -41,33 +42,60 @@ public final class XaBranch {
             BranchXid xid,
             PreparedBranches prepared,
             MarkerRow marker,
-            boolean readOnly,
+            BranchMode mode,
             Duration timeLeft) {
         this.connection = connection;
         this.xid = xid;
         this.payload = xid.payload();
         this.prepared = prepared;
         this.marker = marker;
-        this.readOnly = readOnly;
+        this.mode = mode;
+        this.readOnly = mode.isReadOnly();
         this.timeLeftAtBegin = timeLeft;
-        this.body = new BranchBody(connection, xid.gid(), readOnly);
+        this.body = new BranchBody(connection, xid.gid(), mode, this::restart);
         this.vote = voteFor(null);
     }
 
-    /** @param readOnly whether the branch should only read; it then ends with its vote, unless it has changed something */
     static XaBranch begin(
             PooledXa connection,
             BranchXid xid,
             PreparedBranches prepared,
             MarkerRow marker,
-            boolean readOnly,
+            BranchMode mode,
             Duration timeLeft)
             throws XAException, SQLException {
-        connection.session().within(timeLeft, () -> {
-            connection.decidingCommit().beforeBranch(timeLeft);
-            connection.server().start(connection, xid, readOnly);
-        });
-        return new XaBranch(connection, xid, prepared, marker, readOnly, timeLeft);
+        start(connection, xid, mode, timeLeft);
+        return new XaBranch(connection, xid, prepared, marker, mode, timeLeft);
+    }
+
+    private static void start(PooledXa connection, BranchXid xid, BranchMode mode, Duration timeLeft)
+            throws XAException, SQLException {
+        connection.session().within(timeLeft, () -> connection.server().start(connection, xid, mode, timeLeft));
+        if (mode.keepsSessionLimits()) {
+            connection.session().limitAnswers(false);
+        }
+    }
+
+    /** Gives a branch that has only made plain reads a new snapshot. */
+    private void restart() throws SQLException {
+        try {
+            lock.run(() -> {
+                requireConnection();
+                connection.xa().end(xid, XAResource.TMSUCCESS);
+                connection.xa().rollback(xid);
+                start(connection, xid, mode, timeLeftAtBegin);
+            });
+        } catch (XAException e) {
+            connection.session().abort(); // otherwise further statements would commit on their own
+            throw new SQLException(xid + " could not renew its snapshot: " + XaErrors.reason(e), "08006", e);
+        }
+    }
+
+    /** Coordkit's own calls have its limit, whatever the body had. */
+    private void limitAnswers() throws SQLException {
+        if (mode.keepsSessionLimits()) {
+            connection.session().limitAnswers(true);
+        }
     }
 
     private Vote voteFor(@Nullable VotePlan plan) {
@@ -82,6 +110,11 @@ public final class XaBranch {
 
     public boolean isReadOnly() {
         return readOnly;
+    }
+
+    /** See {@link BranchMode#isolation}. */
+    public int isolation() {
+        return mode.isolation();
     }
 
     public BranchXid xid() {
@@ -151,6 +184,7 @@ public final class XaBranch {
         lock.run(() -> {
             requireConnection();
             if (state() == BranchState.ACTIVE) {
+                limitAnswers();
                 body.finish(voteChecks);
                 leaveActive(BranchState.BODY_FINISHED);
             }
@@ -225,6 +259,7 @@ public final class XaBranch {
             if (before.isOver()) {
                 return;
             }
+            limitAnswers();
             if (before.needsXaEnd()) {
                 connection.xa().end(xid, XAResource.TMFAIL);
             }
@@ -267,8 +302,7 @@ public final class XaBranch {
      */
     boolean resetForReuse() {
         try {
-            connection.server().reset(connection.session(), readOnly);
-            connection.decidingCommit().afterBranch();
+            connection.server().reset(connection, mode);
             return !body.hasChangedSession();
         } catch (SQLException | RuntimeException e) { // some drivers report a lost connection by a runtime exception
             return false;

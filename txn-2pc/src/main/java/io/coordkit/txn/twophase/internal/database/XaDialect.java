@@ -6,6 +6,7 @@ import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.xa.XaSession;
 import io.coordkit.txn.twophase.XaDatabase;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -84,12 +85,8 @@ public interface XaDialect {
         return false;
     }
 
-    /**
-     * Begins a branch.
-     *
-     * @param readOnly whether the server should reject writes in the branch; not all servers can do that
-     */
-    void start(PooledXa connection, BranchXid xid, boolean readOnly) throws XAException, SQLException;
+    /** Begins a branch. */
+    void start(PooledXa connection, BranchXid xid, BranchMode mode, Duration timeLeft) throws XAException, SQLException;
 
     /** Whether {@link #start} fails if the connection is lost. Some drivers do not contact the server until later. */
     boolean startShowsLoss();
@@ -114,7 +111,7 @@ public interface XaDialect {
     void restoreRole(PooledXa connection, boolean sessionChanged) throws SQLException;
 
     /** Undoes what {@link #start} has changed in the connection. Call this after the branch has ended. */
-    void reset(Statements sql, boolean readOnly) throws SQLException;
+    void reset(PooledXa connection, BranchMode mode) throws SQLException;
 
     /** Whether a read-only branch has changed or locked rows. Always false if the server itself rejects writes. */
     boolean hasChanged(Statements sql) throws SQLException;

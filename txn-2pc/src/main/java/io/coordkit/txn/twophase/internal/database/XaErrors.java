@@ -30,7 +30,7 @@ public final class XaErrors {
     }
 
     /** Whether the database has rolled the branch back. */
-    static boolean isRollback(XAException e) {
+    public static boolean isRollback(XAException e) {
         return e.errorCode >= XAException.XA_RBBASE && e.errorCode <= XAException.XA_RBEND;
     }
 
