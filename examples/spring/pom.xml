@@ -12,7 +12,7 @@
   <artifactId>spring-example</artifactId>
 
   <name>Coordkit Example for Spring Boot</name>
-  <description>A shop and a warehouse that share transactions over HTTP</description>
+  <description>A shop and a warehouse that share transactions over HTTP, and a bank with two databases</description>
 
   <properties>
     <module.name>io.coordkit.examples.spring</module.name>
@@ -49,8 +49,17 @@
       <scope>runtime</scope>
     </dependency>
     <dependency>
+      <groupId>com.mysql</groupId>
+      <artifactId>mysql-connector-j</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>io.coordkit</groupId>
       <artifactId>coord-spring-boot-starter</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>io.coordkit</groupId>
+      <artifactId>txn-2pc</artifactId>
     </dependency>
     <dependency>
       <groupId>io.coordkit</groupId>

@@ -27,7 +27,9 @@ public final class TwoPhaseSetting {
                     + " statement](transactions.md#lazy-begin), which saves a round trip for each database");
     public static final Setting<String> JDBC_URL = TABLE.text("databases.<name>.jdbc-url", "URI")
             .unset("required")
-            .range("`jdbc:postgresql:…`, `jdbc:mysql:…` (also for MariaDB), `jdbc:mariadb:…`, `jdbc:h2:…`")
+            .range(
+                    "`jdbc:postgresql:…`, `jdbc:mysql:…` (also for MariaDB), `jdbc:mariadb:…`, `jdbc:h2:…`, or [`app:` and a"
+                            + " bean's name](../guides/spring-two-phase.md)")
             .help("A database that transactions write to");
     public static final Setting<String> SCHEMA = TABLE.text("databases.<name>.schema")
             .unset("`coordkit.two-phase.schema`")
@@ -37,13 +39,16 @@ public final class TwoPhaseSetting {
     public static final Setting<Integer> MAX_CONNECTIONS = TABLE.number("databases.<name>.max-connections", 1, 1000)
             .byDefault(32)
             .help("How many transactions of this coordinator may use the database at the same time. Further"
-                    + " transactions wait for up to 5 s, and then fail.");
+                    + " transactions wait for up to 5 s, and then fail. For a pool that is declared with `app:`, the default is"
+                    + " at least its size, and the wait is its own.");
     public static final Setting<Duration> IDLE_TIMEOUT = TABLE.duration(
                     "databases.<name>.idle-timeout", "1m", "1s", "8h")
-            .help("How long a connection may be idle before the server closes it. Not used on H2.");
+            .help("How long a connection may be idle before the server closes it. Not used on H2,"
+                    + " or for `@Transactional`.");
     public static final Setting<Duration> ANSWER_TIMEOUT = TABLE.duration(
                     "databases.<name>.answer-timeout", "1m", "1s", "8h")
-            .help("The timeout for a response from the database, after which the connection is closed");
+            .help("The timeout for a response from the database, after which the connection is closed. Not used for"
+                    + " your statements in `@Transactional`.");
 
     static {
         TABLE.share("databases.<name>.", List.of(StoreSetting.USER, StoreSetting.PASSWORD, StoreSetting.PASSWORD_FILE));

@@ -22,24 +22,15 @@ import org.jdbi.v3.core.Jdbi;
  * {@code rewriteBatchedStatements}, {@code allowMultiQueries}, {@code useServerPrepStmts}, {@code cachePrepStmts} and
  * {@code pinGlobalTxToPhysicalConnection}.
  *
- * <h2>A joining data source in the body</h2>
+ * <h2>A joining data source</h2>
  *
  * <p>The work of an {@code XaParticipant} on this database counts as a body. In a step or in local work on the same
- * pool, a joining source joins that transaction, even inside a body. {@code app:database} and {@code Coordkit.on} can
- * use the source or its pool.
+ * pool, a joining source joins that transaction, even inside a body. In any other step, it can only read.
+ * {@code app:database} and {@code Coordkit.on} can use the source or its pool.
  *
- * <ul>
- *   <li>Savepoints and {@code NESTED} work. A {@code close} with uncommitted writes aborts the transaction.
- *   <li>A second transaction while one is open on the source is rejected, as with {@code REQUIRES_NEW} or Jdbi's
- *       {@code useTransaction} inside {@code @Transactional}. So is a higher isolation level; set the level on the
- *       {@code XADataSource}.
- *   <li>A write on a connection that was borrowed before the body is rejected, so call {@code run} outside
- *       {@code @Transactional}. Behind a {@code LazyConnectionDataSourceProxy}, that outer transaction may join
- *       instead, and then cannot use its connection after the body.
- *   <li>{@code outbox.send}, {@code inbox.once} and the calls of sagas join if Coordkit uses the joining source or its
- *       pool, and may wait for the next poll. {@code outbox.inTransaction} is then rejected. Inside a transaction on the
- *       plain pool, these calls join that one instead.
- * </ul>
+ * <p>In a body, {@code outbox.send}, {@code inbox.once} and the calls of sagas join if Coordkit uses the joining source or
+ * its pool, and may wait for the next poll. {@code outbox.inTransaction} is then rejected. Inside a transaction on the
+ * plain pool, these calls join that one instead.
  *
  * @param name the name of this database. It must be the same at every startup, because the transaction log and the
  *     database store it
@@ -109,15 +100,15 @@ public record XaDatabase(
 
     /**
      * Returns a data source through which unchanged {@code JdbcTemplate}, MyBatis and Jdbi code takes part in two-phase
-     * commits. On the thread of a transaction's body, or of an {@link XaParticipant}'s work, its connections are handles
-     * to that transaction's branch. In a step or in local work on the same pool, they are handles to that transaction.
-     * Elsewhere they come from the pool. Needs no open coordinator, and does not connect yet. Thread-safe.
+     * commits. At each call, its connections choose their target: the branch of the thread's body or {@link XaParticipant}'s
+     * work, the transaction of a step on the same pool, or else the pool. Needs no open coordinator, and does not connect
+     * yet. Thread-safe.
      *
-     * <p>A handle simulates auto-commit, which is initially on. {@code close}, {@code commit} and {@code setReadOnly} do
-     * not reach the database, but savepoints do. {@code rollback}, or {@code close} with uncommitted writes, aborts the
-     * whole transaction. These calls throw an {@link java.sql.SQLException}: the begin of a second local transaction
-     * while one is open, a request for a higher isolation level, and a write in the body on a connection that was
-     * borrowed before it.
+     * <p>In a transaction, auto-commit is off, and savepoints work. {@code close} and {@code setReadOnly} do not reach the
+     * database, and {@code rollback} aborts the whole transaction. These calls throw an {@link java.sql.SQLException}:
+     * {@code commit}, a request for another isolation level than the transaction has begun with, a write by a statement
+     * that is older than the transaction, and a write after its end on a connection that was borrowed in it. Spring's
+     * {@code MySQLMaxValueIncrementer} commits on its own, as it does on a pool.
      *
      * @param name the name under which the coordinator or participant knows the database
      * @param pool the application's pool for that same database. The result never closes it
