@@ -29,7 +29,7 @@ public class Bank {
 
     @Bean
     @Primary
-    LocalContainerEntityManagerFactoryBean northUnit(EntityManagerFactoryBuilder jpa) {
+    LocalContainerEntityManagerFactoryBean entityManagerFactory(EntityManagerFactoryBuilder jpa) {
         return jpa.dataSource(north()).packages(Account.class).persistenceUnit("north").build();
     }
 

@@ -168,6 +168,10 @@ public abstract class OwnTransaction implements ThreadTransaction {
         return end != null;
     }
 
+    public final boolean isCommitted() {
+        return end == End.COMMITTED;
+    }
+
     /** Tells only the sessions of the end. The first call counts. */
     public final void completed(End result) {
         if (end == null) {

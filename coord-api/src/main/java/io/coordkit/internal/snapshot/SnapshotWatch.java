@@ -18,6 +18,7 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -39,6 +40,9 @@ public final class SnapshotWatch {
     private static final Pattern CHANGES_ROWS =
             Pattern.compile("\\b(?<!FOR |NO KEY )(?:UPDATE|DELETE|REPLACE|MERGE)\\b", Pattern.CASE_INSENSITIVE);
 
+    /** Is null unless a transaction with such checks is suspended, so that threads keep no class of Coordkit. */
+    private static final ThreadLocal<@Nullable List<ChangeCheck>> OF_SUSPENDED = new ThreadLocal<>();
+
     private final TransactionHistory history = new TransactionHistory();
     private final List<Consumer<String>> changeChecks = new ArrayList<>(0);
     private final BooleanSupplier isReadOnly;
@@ -53,6 +57,13 @@ public final class SnapshotWatch {
     public interface Watched {
         /** The connection as its data source has given it. */
         Connection unwatched();
+    }
+
+    /** Checks a statement that may change existing rows. */
+    @FunctionalInterface
+    public interface ChangeCheck {
+        /** Returns whether it has read on the statement's connection. */
+        boolean run(String sql, Connection connection) throws SQLException;
     }
 
     /** Rolls a branch back that has only made plain reads, and begins it again. */
@@ -132,6 +143,20 @@ public final class SnapshotWatch {
         }
     }
 
+    /** Calls the check on all watched connections of this thread, until the result runs.  */
+    public static Runnable beforeAllChanges(ChangeCheck check) {
+        List<ChangeCheck> before = OF_SUSPENDED.get();
+        OF_SUSPENDED.set(Stream.concat(Stream.ofNullable(before).flatMap(List::stream), Stream.of(check))
+                .toList());
+        return () -> {
+            List<ChangeCheck> rest = Stream.ofNullable(OF_SUSPENDED.get())
+                    .flatMap(List::stream)
+                    .filter(each -> !each.equals(check))
+                    .toList();
+            OF_SUSPENDED.set(rest.isEmpty() ? null : rest);
+        };
+    }
+
     /** Whether a wrapper that hides its connection must still let it be unwrapped to this type. */
     public static boolean isOwnType(Class<?> type) {
         return type == SnapshotConnection.class;
@@ -158,6 +183,14 @@ public final class SnapshotWatch {
         }
         if (!changeChecks.isEmpty() && CHANGES_ROWS.matcher(sql).find()) {
             List.copyOf(changeChecks).forEach(check -> check.accept(sql));
+        }
+        List<ChangeCheck> ofSuspended = OF_SUSPENDED.get();
+        if (ofSuspended != null && CHANGES_ROWS.matcher(sql).find()) {
+            for (ChangeCheck check : ofSuspended) {
+                if (check.run(sql, connection.target())) {
+                    history.note("DESCRIBE"); // stands for any read
+                }
+            }
         }
         if (history.note(sql)) {
             classify(connection);

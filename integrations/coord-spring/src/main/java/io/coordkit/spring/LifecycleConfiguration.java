@@ -18,6 +18,7 @@ import org.springframework.boot.LazyInitializationExcludeFilter;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
 import org.springframework.context.ApplicationContext;
+import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 import org.springframework.context.annotation.DependsOn;
@@ -82,7 +83,10 @@ class LifecycleConfiguration {
 
     @Bean
     static BeanFactoryPostProcessor coordkitIdAliases() {
-        return beans -> IdRegistrar.addAliases(beans, beans.getBean(Environment.class));
+        // A search by type would create the application's factory beans and their data sources, before any
+        // post-processor.
+        return beans -> IdRegistrar.addAliases(
+                beans, beans.getBean(ConfigurableApplicationContext.ENVIRONMENT_BEAN_NAME, Environment.class));
     }
 
     /** Lets all components run the application's code with its transaction managers. */

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 
 /** A second-level cache in this process, as Caffeine or Ehcache would be. */
 @SuppressWarnings("serial")
-final class MapRegions extends RegionFactoryTemplate {
+public final class MapRegions extends RegionFactoryTemplate {
     private record Region(Map<Object, Object> entries) implements DomainDataStorageAccess {
         Region() {
             this(new ConcurrentHashMap<>());

@@ -19,7 +19,10 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.springframework.dao.OptimisticLockingFailureException;
+import org.springframework.transaction.annotation.Propagation;
 
 /** Code under a lock gets no old entity from Hibernate, and a reload breaks no loop. */
 abstract class ReloadCases extends JpaCases {
@@ -83,6 +86,27 @@ abstract class ReloadCases extends JpaCases {
             lastHolder.run();
             locked(() -> write.accept(book));
         });
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"REQUIRES_NEW", "NOT_SUPPORTED"})
+    void oldSnapshot_statementOfAnotherTransaction_failsOnlyIfTheRowHasChanged(Propagation propagation) {
+        Consumer<Runnable> apart = work ->
+                Store.run(store.jpaManager(), settings -> settings.setPropagationBehavior(propagation.value()), work);
+        Consumer<Stock> sellTwo = book -> {
+            if (book.n >= 2) {
+                apart.accept(() -> store.jdbc.update("UPDATE stock SET n = n - 1 WHERE id = ?", BOOK));
+                apart.accept(() -> store.jdbc.update("UPDATE stock SET n = n - 1 WHERE id = ?", BOOK));
+            }
+        };
+        store.elsewhere.update("UPDATE stock SET n = 5");
+
+        writeAfter(() -> {}, sellTwo);
+        assertThat(store.number(Data.READ + BOOK)).isEqualTo(3);
+
+        assertThatThrownBy(() -> writeAfter(() -> store.elsewhere.update("UPDATE stock SET n = 0"), sellTwo))
+                .hasMessageContaining("was loaded before lock");
+        assertThat(store.number(Data.READ + BOOK)).isZero();
     }
 
     @Test

@@ -89,6 +89,12 @@ final class Bank implements AutoCloseable {
         return beans.getBean(bean, DataSource.class);
     }
 
+    /** Returns a pool that has not started yet. */
+    HikariDataSource likeNorth() {
+        return Application.pool(
+                beans.getBean("northPool", HikariDataSource.class).getJdbcUrl());
+    }
+
     JdbcTemplate sql(String bean) {
         return new JdbcTemplate(source(bean));
     }

@@ -13,7 +13,7 @@ import io.coordkit.lock.FencedLock;
 import io.coordkit.lock.Hold;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaStep;
-import io.coordkit.spring.Warnings;
+import io.coordkit.spring.TwoPhaseTransactions;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.TxnException;
@@ -22,11 +22,14 @@ import io.coordkit.txn.twophase.XaDatabase;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
 import java.util.Objects;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
 import org.apache.ibatis.annotations.Update;
@@ -38,6 +41,7 @@ import org.apache.ibatis.session.SqlSessionFactory;
 import org.apache.ibatis.session.SqlSessionFactoryBuilder;
 import org.apache.ibatis.transaction.TransactionFactory;
 import org.apache.ibatis.transaction.jdbc.JdbcTransactionFactory;
+import org.apache.ibatis.transaction.managed.ManagedTransactionFactory;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -49,16 +53,14 @@ import org.junit.jupiter.params.provider.EnumSource;
 import org.mybatis.spring.SqlSessionTemplate;
 import org.mybatis.spring.transaction.SpringManagedTransactionFactory;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DelegatingDataSource;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
-import org.springframework.orm.jpa.EntityManagerHolder;
-import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
-import org.springframework.transaction.support.TransactionSynchronization;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -66,7 +68,6 @@ import org.springframework.transaction.support.TransactionTemplate;
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 @SuppressWarnings("NullAway.Init") // start, before all tests
 abstract class JoiningContract {
-    private static final String WARNINGS = "io.coordkit.spring.internal.transaction.BodyWarnings";
 
     /** A credit that violates the constraint in south, after the debit in north. */
     private static final int TOO_MUCH = 101;
@@ -129,9 +130,9 @@ abstract class JoiningContract {
             case MYBATIS_SESSION ->
                 () -> {
                     try (SqlSession session =
-                            myBatis(new JdbcTransactionFactory()).openSession()) {
+                            myBatis(new ManagedTransactionFactory()).openSession()) {
                         session.getMapper(Mapper.class).debit();
-                        session.commit();
+                        session.commit(true);
                     }
                 };
             case JDBI -> () -> Jdbi.create(north).useHandle(db -> db.execute(DEBIT));
@@ -149,7 +150,7 @@ abstract class JoiningContract {
         return template;
     }
 
-    /** Returns transactions of a new manager, which has not warned yet. */
+    /** Returns transactions of a new bean. */
     private TransactionTemplate transaction(PlatformTransactionManager manager) {
         return new TransactionTemplate(
                 (PlatformTransactionManager) bank.beans.getBeanFactory().initializeBean(manager, "another"));
@@ -182,9 +183,11 @@ abstract class JoiningContract {
 
     @ParameterizedTest
     @EnumSource
-    void aRepository_joinsEachBody_insideAnotherTransaction_andStaysUnbound(Repository repository) {
+    void aRepository_joinsEachBody_insideAReadOnlyTransaction_andStaysUnbound(Repository repository) {
         Runnable debit = debit(repository);
-        transaction(new JdbcTransactionManager(bank.source("southPool"))).executeWithoutResult(outer -> {
+        TransactionTemplate reading = transaction(new JdbcTransactionManager(bank.source("southPool")));
+        reading.setReadOnly(true);
+        reading.executeWithoutResult(outer -> {
             bank.transfer(70, debit::run);
             assertThatThrownBy(() -> bank.transfer(TOO_MUCH, debit::run)).hasMessageContaining("balance + ?");
             assertThat(TransactionSynchronizationManager.hasResource(north)).isFalse();
@@ -236,7 +239,7 @@ abstract class JoiningContract {
     @Test
     void aRollback_abortsTheTransaction_alsoIfTheBodyGoesOn() {
         assertRejected(
-                "a local transaction was rolled back",
+                "has asked for a rollback",
                 () -> transaction().executeWithoutResult(status -> {
                     bank.sql("north").update(DEBIT);
                     status.setRollbackOnly();
@@ -244,13 +247,87 @@ abstract class JoiningContract {
     }
 
     @Test
-    void aClose_withUncommittedWrites_abortsTheTransaction() {
-        assertRejected("closed without a commit", () -> {
-            try (Connection connection = north.getConnection()) {
-                connection.setAutoCommit(false);
-                connection.prepareStatement(DEBIT).execute();
+    void aCommit_isRejected_alsoThatOfALocalManager() {
+        assertRejected("commit is not allowed here", () -> {
+            try (SqlSession session = myBatis(new JdbcTransactionFactory()).openSession()) {
+                session.getMapper(Mapper.class).debit();
+                session.commit();
             }
         });
+        assertRejected(
+                "TwoPhaseTransactions.manager",
+                () -> new TransactionTemplate(new JdbcTransactionManager(north))
+                        .executeWithoutResult(status -> bank.sql("north").update(DEBIT)));
+    }
+
+    @Test
+    void aBatchThatWasNeverSent_abortsTheTransaction() {
+        assertThatThrownBy(() -> bank.transfer(
+                        70, () -> north.getConnection().createStatement().addBatch(DEBIT)))
+                .isInstanceOf(TxnException.class);
+        assertUnchanged();
+    }
+
+    @Test
+    void theManagerForPlainSpring_spansBothDatabases_andJoinsABody() {
+        TransactionTemplate spanning = new TransactionTemplate(TwoPhaseTransactions.manager(bank.kit.twoPhase()));
+        assertThatThrownBy(() -> spanning.executeWithoutResult(status -> {
+                    bank.sql("south").update(DEBIT);
+                    bank.sql("north").update("UPDATE account SET balance = balance + 101");
+                }))
+                .hasMessageContaining("balance + 101");
+        assertUnchanged();
+
+        assertAtomic(
+                () -> spanning.executeWithoutResult(status -> bank.sql("north").update(DEBIT)));
+    }
+
+    @Test
+    void aStream_leavesTheConnectionOfALocalTransactionOpen() {
+        new TransactionTemplate(new JdbcTransactionManager(north)).executeWithoutResult(status -> {
+            try (var balances =
+                    bank.sql("north").queryForStream("SELECT balance FROM account", (row, _) -> row.getInt(1))) {
+                assertThat(balances).containsExactly(100);
+            }
+            bank.sql("north").update(DEBIT);
+        });
+
+        assertThat(bank.balances()).containsExactly(30, 100);
+    }
+
+    @Test
+    void aSourceThatLeadsElsewhere_isRejected_alsoAfterItHasLedToItsDatabase() {
+        AtomicReference<String> tenant = new AtomicReference<>("northPool");
+        DataSource router = new DelegatingDataSource() {
+            @Override
+            public DataSource getTargetDataSource() {
+                return bank.source(Objects.requireNonNull(tenant.get()));
+            }
+        };
+        JdbcTemplate routed = new JdbcTemplate(XaDatabase.joining("north", router));
+        bank.transfer(0, () -> routed.queryForList("SELECT balance FROM account"));
+
+        tenant.set("southPool");
+
+        assertRejected("another database is declared under that name", () -> routed.update(DEBIT));
+    }
+
+    @Test
+    void aPoolWithOtherSessions_keepsItsIsolationLevel_andIsRejectedForInitSql() {
+        try (HikariDataSource strict = bank.likeNorth();
+                HikariDataSource prepared = bank.likeNorth()) {
+            strict.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
+            prepared.setConnectionInitSql("SELECT 1");
+
+            bank.transfer(
+                    0,
+                    () -> assertThat(XaDatabase.joining("north", strict)
+                                    .getConnection()
+                                    .getTransactionIsolation())
+                            .isEqualTo(Connection.TRANSACTION_SERIALIZABLE));
+            assertRejected(
+                    "connectionInitSql", () -> new JdbcTemplate(XaDatabase.joining("north", prepared)).update(DEBIT));
+        }
     }
 
     @Test
@@ -271,40 +348,48 @@ abstract class JoiningContract {
     }
 
     @Test
-    void requiresNew_joins_butIsRejectedWhileATransactionIsOpen() {
-        Bank.Work debit = () -> transaction(TransactionDefinition.PROPAGATION_REQUIRES_NEW)
-                .executeWithoutResult(status -> bank.sql("north").update(DEBIT));
-        assertRejected("A second local transaction", () -> Jdbi.create(north).useTransaction(open -> debit.run()));
-        assertAtomic(debit);
+    void anotherIsolationLevel_isRejected_onceTheBranchHasBegun() {
+        assertRejected("another isolation level", () -> {
+            bank.sql("north").update(DEBIT);
+            north.getConnection().setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+        });
     }
 
     @Test
-    void aHigherIsolationLevel_isRejected() {
-        assertRejected(
-                "lower isolation level",
-                () -> north.getConnection().setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE));
-    }
-
-    @Test
-    void aConnectionFromBeforeTheBody_onlyReads() throws SQLException {
+    void aConnectionFromBeforeTheBody_joins_butItsOlderStatementsOnlyRead() throws SQLException {
         try (Connection earlier = north.getConnection();
-                PreparedStatement debit = earlier.prepareStatement(DEBIT)) {
-            assertRejected("borrowed before the body", debit::execute);
-            bank.transfer(0, () -> earlier.createStatement().execute("SELECT * FROM account"));
+                PreparedStatement debit = earlier.prepareStatement(DEBIT);
+                Statement any = earlier.createStatement()) {
+            assertRejected("older than the transaction", debit::execute);
+            assertRejected("older than the transaction", () -> any.execute("CALL debit()"));
+            bank.transfer(0, () -> any.execute("SELECT * FROM account"));
+
+            assertAtomic(() -> earlier.createStatement().execute(DEBIT));
         }
-        Runnable debit = debit(Repository.TRANSACTIONAL);
-        assertThatThrownBy(() -> transaction().executeWithoutResult(outer -> bank.transfer(70, debit::run)))
-                .hasStackTraceContaining("borrowed before the body");
+    }
+
+    @Test
+    void aConnectionOfABody_onlyReadsAfterwards() throws SQLException {
+        List<Connection> kept = new ArrayList<>();
+        bank.transfer(0, () -> kept.add(north.getConnection()));
+
+        try (Connection late = kept.getFirst()) {
+            assertThatThrownBy(() -> late.createStatement().execute(DEBIT)).hasMessageContaining("has ended");
+        }
         assertUnchanged();
     }
 
     @Test
-    void theConnectionOfAStepAroundTheBody_onlyReads() {
+    void aRun_insideAWritingTransaction_isRejected() {
+        Runnable transfer = () -> bank.transfer(70, debit(Repository.JDBC_TEMPLATE)::run);
+
+        assertThatThrownBy(() -> transaction().executeWithoutResult(outer -> transfer.run()))
+                .hasMessageContaining("would commit on its own");
         assertThatThrownBy(() -> bank.kit.outbox().inTransaction(connection -> {
-                    bank.transfer(70, debit(Repository.JDBC_TEMPLATE)::run);
+                    transfer.run();
                     return 1;
                 }))
-                .hasStackTraceContaining("borrowed before the body");
+                .hasMessageContaining("would commit on its own");
         assertUnchanged();
     }
 
@@ -459,78 +544,27 @@ abstract class JoiningContract {
     }
 
     @Test
-    void aWritingTransactionOnThePlainPool_commitsAlone_withOneWarning() {
-        TransactionTemplate alone = transaction(new JdbcTransactionManager(bank.source("northPool")));
-        try (Warnings warnings = new Warnings(WARNINGS)) {
-            alone.setReadOnly(true);
-            bank.transfer(0, () -> alone.executeWithoutResult(status -> {}));
-            assertThat(warnings.texts()).isEmpty();
-            alone.setReadOnly(false);
-            Bank.Work debit = () ->
-                    alone.executeWithoutResult(status -> bank.sql("northPool").update(DEBIT));
-            assertThatThrownBy(() -> bank.transfer(TOO_MUCH, debit)).hasMessageContaining("balance + ?");
-            bank.transfer(0, debit);
-            assertThat(warnings.texts()).singleElement().asString().contains("tx.connection", "XaDatabase.joining");
-        }
-        assertThat(bank.balances()).containsExactly(-40, 100);
+    void thePoolOfAJoiningSource_commitsAlone() {
+        assertThatThrownBy(() ->
+                        bank.transfer(TOO_MUCH, () -> bank.sql("northPool").update(DEBIT)))
+                .hasMessageContaining("balance + ?");
+
+        assertThat(bank.balances()).containsExactly(30, 100);
     }
 
     @Test
-    void afterCommit_getsOneWarning() {
-        TransactionTemplate joining = transaction(new JdbcTransactionManager(north));
-        try (Warnings warnings = new Warnings(WARNINGS)) {
-            Runnable debit = debit(Repository.MYBATIS_SPRING);
-            bank.transfer(0, () -> joining.executeWithoutResult(status -> debit.run()));
-            assertThat(warnings.texts()).isEmpty();
-            for (int i = 0; i < 2; i++) {
-                bank.transfer(
-                        0,
-                        () -> joining.executeWithoutResult(
-                                status -> TransactionSynchronizationManager.registerSynchronization(
-                                        new TransactionSynchronization() {})));
-            }
-            assertThat(warnings.texts()).singleElement().asString().contains("before the decision");
-        }
-    }
-
-    private LocalContainerEntityManagerFactoryBean jpa() {
+    void aJpaUnitThatIsNoBean_cannotDropItsChanges() {
         LocalContainerEntityManagerFactoryBean jpa = new LocalContainerEntityManagerFactoryBean();
         jpa.setDataSource(north);
         jpa.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
         jpa.setPackagesToScan(Account.class.getPackageName());
         jpa.afterPropertiesSet();
-        return jpa;
-    }
+        try {
+            var entities =
+                    SharedEntityManagerCreator.createSharedEntityManager(Objects.requireNonNull(jpa.getObject()));
 
-    @Test
-    void jpa_getsOneWarning_butATransactionThatBeginsInTheBodyJoins() {
-        LocalContainerEntityManagerFactoryBean jpa = jpa();
-        try (Warnings warnings = new Warnings(WARNINGS)) {
-            var factory = Objects.requireNonNull(jpa.getObject());
-            var entities = SharedEntityManagerCreator.createSharedEntityManager(factory);
-            TransactionTemplate ofJpa = transaction(new JpaTransactionManager(factory));
-            assertAtomic(() -> ofJpa.executeWithoutResult(status -> entities.find(Account.class, "ann").balance -= 70));
-            assertThat(warnings.texts()).singleElement().asString().contains("entities are not supported");
+            assertRejected("would not be stored", () -> entities.find(Account.class, "ann").balance -= 70);
         } finally {
-            jpa.destroy();
-        }
-    }
-
-    @Test
-    void aSessionOfOpenInView_bringsNoConnectionIntoTheBody_andKeepsNoHandle() {
-        LocalContainerEntityManagerFactoryBean jpa = jpa();
-        var factory = Objects.requireNonNull(jpa.getObject());
-        TransactionTemplate ofJpa = transaction(new JpaTransactionManager(factory));
-        Bank.Work debit =
-                () -> ofJpa.executeWithoutResult(status -> bank.sql("north").update(DEBIT));
-        try (var view = factory.createEntityManager()) {
-            TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(view));
-            assertAtomic(debit);
-            assertThat(view.find(Account.class, "ann").balance).isEqualTo(30);
-            bank.transfer(0, debit);
-            assertThat(bank.balances()).containsExactly(-40, 170);
-        } finally {
-            TransactionSynchronizationManager.unbindResourceIfPossible(factory);
             jpa.destroy();
         }
     }

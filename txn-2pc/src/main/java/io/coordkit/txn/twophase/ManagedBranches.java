@@ -2,6 +2,7 @@ package io.coordkit.txn.twophase;
 
 import io.coordkit.internal.framework.Branches;
 import io.coordkit.internal.framework.JoiningSource;
+import io.coordkit.txn.TxnAbortedException;
 import io.coordkit.txn.TxnException;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -29,6 +30,8 @@ record ManagedBranches(OpenTransaction open) implements Branches {
     private void commitInTwoPhases() {
         try {
             var _ = open.commit(true, null, null).orElseThrow();
+        } catch (TxnAbortedException e) {
+            throw open.tx().isOverdue() ? new TxnException(open.tx().outOfTime(), e) : e;
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
             throw new TxnException("Its thread was interrupted before the decision", e);

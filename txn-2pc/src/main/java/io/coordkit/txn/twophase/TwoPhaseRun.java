@@ -163,7 +163,7 @@ final class TwoPhaseRun implements TwoPhaseCall, Branches.Opener {
     private void requireNoWritingCaller() {
         if (!TransactionScope.isRetried()
                 && ThreadTransaction.writing()
-                        .filter(caller -> !(caller instanceof OwnTransaction))
+                        .filter(caller -> !(caller instanceof OwnTransaction own && own.isBody()))
                         .isPresent()) {
             throw new IllegalStateException("Transaction '" + gid + "' was not run. It would commit on its own, even if"
                     + " the transaction around it is rolled back. Remove @Transactional from the caller: the body is"

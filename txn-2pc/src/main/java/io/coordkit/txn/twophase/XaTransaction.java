@@ -297,13 +297,14 @@ final class XaTransaction implements TwoPhaseTransaction {
         }
     }
 
-    private String outOfTime() {
-        return "Transaction '" + gid() + "' has run out of time"
-                + (manner.timesOneBranch()
-                        ? ""
-                        : ". "
-                                + RAISE_TIMEOUT.formatted(
-                                        LogText.duration(start.terms().timeout())));
+    String outOfTime() {
+        return "Transaction '" + gid() + "' has run out of time" + remedy();
+    }
+
+    private String remedy() {
+        return manner.timesOneBranch()
+                ? ""
+                : ". " + RAISE_TIMEOUT.formatted(LogText.duration(start.terms().timeout()));
     }
 
     private void requireOpen() {
@@ -428,9 +429,10 @@ final class XaTransaction implements TwoPhaseTransaction {
             expired = true;
             log.warn(
                     "Transaction '{}' is rolled back and its connections are closed: its timeout of {} ms has passed."
-                            + " Its body, work that the body has left running, or a database took too long",
+                            + " Its body, work that the body has left running, or a database took too long{}",
                     gid(),
-                    start.terms().timeout().toMillis());
+                    start.terms().timeout().toMillis(),
+                    remedy());
             begun.forEach((resource, branch) -> database(resource).abort(branch));
         }
     }

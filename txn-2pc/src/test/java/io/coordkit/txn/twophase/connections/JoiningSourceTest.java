@@ -103,7 +103,7 @@ class JoiningSourceTest {
         });
         try (XaParticipant<byte[]> participant = participant(undone)) {
             assertThatThrownBy(() -> TestShop.call(participant, "undone", Operation.TRY))
-                    .hasStackTraceContaining("a local transaction was rolled back");
+                    .hasStackTraceContaining("was rolled back. That aborts");
         }
         assertThat(balance()).isEqualTo(100);
     }

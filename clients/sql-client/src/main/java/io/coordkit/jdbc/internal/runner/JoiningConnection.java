@@ -14,6 +14,7 @@ import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -29,6 +30,7 @@ final class JoiningConnection implements InvocationHandler {
     private static final String SEQUENCE = "org.springframework.jdbc.support.incrementer.MySQLMaxValueIncrementer";
 
     private static final int CALLERS = 24;
+    private static final Pattern CHANGES_SESSION = Pattern.compile("\\s*(USE|SET)\\s", Pattern.CASE_INSENSITIVE);
 
     private final JoiningSource source;
     private @Nullable OwnTransaction joined;
@@ -36,12 +38,13 @@ final class JoiningConnection implements InvocationHandler {
     private @Nullable Connection ofPool;
     private Role role;
     private boolean isOfTransaction;
+    private boolean hasOwnTransaction;
     private boolean isUsed;
     private boolean isClosed;
 
     private enum Role {
         JOINS,
-        /** It has another account, so it may only read in a transaction. */
+        /** It has another account, or the application has changed its session. In a transaction, it may only read. */
         APART,
         /** It commits on its own. */
         INDEPENDENT
@@ -72,7 +75,7 @@ final class JoiningConnection implements InvocationHandler {
     }
 
     private @Nullable OwnTransaction transaction() {
-        if (role == Role.JOINS && (joined == null || joined.hasEnded())) {
+        if (role == Role.JOINS && !hasOwnTransaction && (joined == null || joined.hasEnded())) {
             joined = TransactionScope.joinedBy(source).orElse(null);
             branch = null;
         }
@@ -161,14 +164,25 @@ final class JoiningConnection implements InvocationHandler {
             throws SQLException {
         Connection target = ofPool();
         Object made = DriverCalls.invoke(target, method, arguments);
+        if (method.getName().equals("setAutoCommit")) {
+            hasOwnTransaction = Boolean.FALSE.equals(Objects.requireNonNull(arguments)[0]);
+        } else if (method.getName().equals("setCatalog") || method.getName().equals("setSchema")) {
+            stayApart();
+        }
         return made instanceof Statement statement
                 ? WatchedConnection.statement(
-                        method.getReturnType(),
-                        statement,
-                        WatchedConnection.sql(method, arguments),
-                        proxy,
-                        sql -> rejectWrite(sql, target))
+                        method.getReturnType(), statement, WatchedConnection.sql(method, arguments), proxy, sql -> {
+                            rejectWrite(sql, target);
+                            if (CHANGES_SESSION.matcher(sql).lookingAt()) {
+                                stayApart();
+                            }
+                        })
                 : made;
+    }
+
+    /** A branch would miss what the application has set, such as its tenant's schema. */
+    private void stayApart() {
+        role = role == Role.JOINS ? Role.APART : role;
     }
 
     /** Inside a transaction, a write on the pool's connection would only seem to be a part of it. */
@@ -193,8 +207,8 @@ final class JoiningConnection implements InvocationHandler {
 
     private String reason(OwnTransaction open) {
         if (TransactionScope.joinedBy(source).isPresent()) {
-            return "its statement is older than the transaction, or its connection has another account. Create the"
-                    + " statement inside the transaction, on a connection of getConnection()";
+            return "its statement is older than the transaction, or its connection has its own transaction, session"
+                    + " settings or account. Borrow the connection inside the transaction, with getConnection()";
         }
         return open.isBody()
                 ? "the coordinator or participant has no database of that name. Correct the name in XaDatabase.joining"

@@ -14,6 +14,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.sql.SQLTimeoutException;
 import java.sql.Savepoint;
 import java.sql.Statement;
 import java.sql.Wrapper;
@@ -64,6 +65,8 @@ public final class RestrictedConnection {
     private int underWay;
     /** Whether all calls are rejected; guarded by the lock. */
     private boolean ended;
+
+    private volatile boolean isRevoked;
     /** Statements that {@link #takeBack} closes. The connection returns to a pool, so nothing else would close them. */
     private final Set<Statement> open = ConcurrentHashMap.newKeySet();
 
@@ -99,6 +102,7 @@ public final class RestrictedConnection {
 
     /** Rejects all further calls. Does not wait for running calls. Use this if the connection is about to be closed. */
     public void revoke() {
+        isRevoked = true;
         lock.lock();
         try {
             ended = true;
@@ -134,6 +138,14 @@ public final class RestrictedConnection {
             }
         });
         open.clear();
+    }
+
+    /** Drivers report a connection that the timeout has closed as a failure of the network. */
+    private SQLException outOfTime(SQLException cause) {
+        return new SQLTimeoutException(
+                "Transaction '" + keeper.name() + "' has run out of time, or its coordinator is closing. So its"
+                        + " connection was closed during this statement",
+                cause);
     }
 
     /** Runs a call, unless the connection has been taken back. */
@@ -346,7 +358,7 @@ public final class RestrictedConnection {
                                 .orElse(null)
                         : DriverCalls.invoke(target, method, arguments);
             } catch (SQLException failure) {
-                throw keeper.failed(failure);
+                throw keeper.failed(isRevoked ? outOfTime(failure) : failure);
             }
         }
 

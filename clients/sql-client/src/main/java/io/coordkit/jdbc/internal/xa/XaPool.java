@@ -114,7 +114,8 @@ public final class XaPool<C extends XaPool.Member> {
                 throw new TxnException(
                         Kind.UNREACHABLE,
                         noConnection() + " became free within " + LogText.duration(wait) + ": all " + maxConnections
-                                + " are in use. Raise maxConnections or shorten transactions",
+                                + " are in use. Raise its max-connections, shorten transactions, or let all of them use their"
+                                + " databases in one order",
                         null);
             }
         } catch (InterruptedException e) {

@@ -1,6 +1,7 @@
 package io.coordkit.spring.internal.entities;
 
 import java.nio.ByteBuffer;
+import java.sql.Connection;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
@@ -14,6 +15,7 @@ import org.hibernate.FlushMode;
 import org.hibernate.Hibernate;
 import org.hibernate.LockMode;
 import org.hibernate.Session;
+import org.hibernate.SessionFactory;
 import org.hibernate.collection.spi.PersistentCollection;
 import org.hibernate.engine.spi.CollectionEntry;
 import org.hibernate.engine.spi.CollectionKey;
@@ -38,10 +40,25 @@ final class CurrentRows implements AutoCloseable {
     private final SessionImplementor reader;
 
     CurrentRows(SessionImplementor session) {
+        // The subtype's builder differs between Hibernate 6 and 7.
+        this(session, ((Session) session).sessionWithOptions().connection().openSession());
+    }
+
+    /** Reads on the connection of another transaction. */
+    CurrentRows(SessionImplementor session, Connection other) {
+        this(
+                session,
+                ((SessionFactory) session.getFactory())
+                        .withOptions()
+                        .tenantIdentifier(session.getTenantIdentifierValue())
+                        .autoJoinTransactions(false)
+                        .connection(other)
+                        .openSession());
+    }
+
+    private CurrentRows(SessionImplementor session, Session second) {
         this.session = session;
-        Session parent = session; // the subtype's builder differs between Hibernate 6 and 7
-        this.reader =
-                (SessionImplementor) parent.sessionWithOptions().connection().openSession();
+        this.reader = (SessionImplementor) second;
         reader.setCacheMode(CacheMode.IGNORE);
         reader.setHibernateFlushMode(FlushMode.MANUAL);
         reader.setDefaultReadOnly(true);

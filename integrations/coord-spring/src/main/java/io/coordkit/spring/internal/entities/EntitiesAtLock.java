@@ -177,9 +177,7 @@ public final class EntitiesAtLock {
                 rows.add(each, context.getEntry(each), mark);
             }
         }
-        if (!rows.isEmpty()) {
-            session.doWork(connection -> SnapshotWatch.beforeChanges(connection, rows::beforeChange));
-        }
+        rows.watch();
     }
 
     private OutdatedEntity mark(Object entity) {

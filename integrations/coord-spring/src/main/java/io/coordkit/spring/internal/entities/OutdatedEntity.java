@@ -144,6 +144,16 @@ final class OutdatedEntity implements EntityEntryExtraState {
         }
     }
 
+    /** Throws if the row has changed, as another transaction sees it. That one began under the lock, so it needs no row lock. */
+    void compareRowIn(CurrentRows rows, Object entity, EntityEntry entry) {
+        if (rowMayDiffer && lockInUse().isPresent()) {
+            Object[] row = rows.of(entry.getPersister(), List.of(entry.getId())).getFirst();
+            if (row == null || rows.changes(entity, entry, row).findAny().isPresent()) {
+                throw conflict(entry);
+            }
+        }
+    }
+
     void beforeFlush(SessionImplementor session, Object entity, EntityEntry entry) {
         if (rowMayDiffer
                 && (entry.getStatus() == Status.DELETED

@@ -24,7 +24,7 @@ final class BodySynchronization implements ApplicationFramework.Body {
     private final OuterTransactions outer;
     private final BoundResources untilResumed = new BoundResources();
     private final BoundResources duringBody = new BoundResources();
-    private Runnable checkOfSessions = () -> {};
+    private Sessions sessions = Sessions.NONE;
     private boolean isResumed;
 
     private BodySynchronization(OwnTransaction body) {
@@ -40,9 +40,8 @@ final class BodySynchronization implements ApplicationFramework.Body {
         try {
             entered.untilResumed.replace(body, body);
             PlainConnection.bindAll(body, entered.duringBody);
-            if (OuterTransactions.HAS_HIBERNATE) {
-                entered.checkOfSessions = JoinedSessions.begin(body);
-            }
+            entered.sessions = Sessions.begin(body);
+            entered.untilResumed.atClose(entered.sessions::close);
             return entered;
         } catch (RuntimeException | Error e) {
             entered.leave();
@@ -53,7 +52,7 @@ final class BodySynchronization implements ApplicationFramework.Body {
     @Override
     public void beforeCommit() {
         TransactionSynchronizationUtils.triggerBeforeCommit(false);
-        checkOfSessions.run();
+        sessions.beforeCommit();
         if (body.kind() == OwnTransaction.Kind.PARTICIPANT && hasCallbackOfApplication()) {
             throw TransactionBoundary.refusal("afterCommit and @TransactionalEventListener are not available in the"
                     + " work of an XA participant, because another process may commit it. Send a message through the"

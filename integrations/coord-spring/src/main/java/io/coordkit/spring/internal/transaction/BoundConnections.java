@@ -1,6 +1,7 @@
 package io.coordkit.spring.internal.transaction;
 
 import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.framework.JoiningSource;
 import io.coordkit.internal.framework.OwnTransaction;
 import io.coordkit.internal.framework.ThreadTransaction;
 import io.coordkit.spring.internal.entities.ViewSessions;
@@ -178,6 +179,15 @@ final class BoundConnections {
                         || holder instanceof PlainConnection)
                 && TransactionMark.of(holder) == null
                 && (!holder.isSynchronizedWithTransaction() || new JdbcManager(source).hasTransaction());
+    }
+
+    /** Whether a local manager of JDBC has begun a transaction on a joining source. A step's holder does not count. */
+    static boolean hasLocalTransactionOnJoiningSource() {
+        return List.copyOf(TransactionSynchronizationManager.getResourceMap().keySet()).stream()
+                .anyMatch(key -> key instanceof JoiningSource source
+                        && BoundResources.peek(source) instanceof ConnectionHolder holder
+                        && holder.getClass() == ConnectionHolder.class
+                        && new JdbcManager(source).hasTransaction());
     }
 
     /** Only a manager may ask a holder whether it has a transaction. */

@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.BeanCreationNotAllowedException;
 import org.springframework.beans.factory.BeanCurrentlyInCreationException;
+import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.support.AbstractBeanDefinition;
@@ -39,7 +40,7 @@ import org.springframework.util.ClassUtils;
  * becomes a joining source. Transaction managers and JPA units on joining sources then follow Coordkit's transactions.
  * All other beans stay as they are. Thread-safe.
  */
-public final class DeclaredDatabases implements BeanPostProcessor, PriorityOrdered {
+public final class DeclaredDatabases implements BeanPostProcessor, PriorityOrdered, SmartInitializingSingleton {
     private static final String DATABASES = "coordkit.two-phase.databases";
     private static final String URL = ".jdbc-url";
     private static final boolean HAS_JPA = Stream.of(
@@ -144,6 +145,24 @@ public final class DeclaredDatabases implements BeanPostProcessor, PriorityOrder
         return joined == null ? JoiningSources.create(names.getFirst(), source) : source;
     }
 
+    /** Rejects the beans that transactions would silently leave out. */
+    @Override
+    public void afterSingletonsInstantiated() {
+        if (JoiningSources.exist() && HAS_JPA && OuterTransactions.HAS_HIBERNATE) {
+            Jpa.check(beans);
+        }
+        for (String name :
+                declared.isEmpty() ? new String[0] : beans.getBeanNamesForType(DataSource.class, false, false)) {
+            if (declared.values().stream().anyMatch(word -> isMeant(word, name))
+                    && JoiningSource.behind(beans.getBean(name, DataSource.class))
+                            .isEmpty()) {
+                throw new ConfigurationException("Bean '" + name + "' is declared for two-phase commit, but Coordkit"
+                        + " could not wrap it: it was registered as an object, or created before Spring's post-processors."
+                        + " Let its @Bean method return XaDatabase.joining(name, pool)");
+            }
+        }
+    }
+
     private boolean isMeant(String word, String bean) {
         if (!word.equals("database")) {
             return word.equals(bean) || List.of(beans.getAliases(bean)).contains(word);
@@ -205,6 +224,11 @@ public final class DeclaredDatabases implements BeanPostProcessor, PriorityOrder
                     HibernateJta.adopt(unit, sources);
                 }
             }
+        }
+
+        static void check(ConfigurableListableBeanFactory beans) {
+            beans.getBeansOfType(LocalContainerEntityManagerFactoryBean.class, false, false)
+                    .forEach(HibernateJta::requireOwnConnections);
         }
 
         private static void requireHibernate(LocalContainerEntityManagerFactoryBean unit, String name) {

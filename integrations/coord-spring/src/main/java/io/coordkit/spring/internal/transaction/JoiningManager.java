@@ -6,7 +6,8 @@ import io.coordkit.internal.framework.OwnTransaction;
 import io.coordkit.internal.framework.OwnTransaction.End;
 import io.coordkit.internal.framework.TransactionConnections;
 import io.coordkit.internal.framework.TransactionScope;
-import io.coordkit.internal.sql.SqlFailureKind;
+import io.coordkit.internal.logging.Causes;
+import io.coordkit.sql.SqlErrors;
 import io.coordkit.txn.OutcomeUnknownException;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TxnException;
@@ -22,6 +23,7 @@ import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.jdbc.support.SQLExceptionSubclassTranslator;
 import org.springframework.jdbc.support.SQLExceptionTranslator;
 import org.springframework.transaction.CannotCreateTransactionException;
+import org.springframework.transaction.IllegalTransactionStateException;
 import org.springframework.transaction.InvalidIsolationLevelException;
 import org.springframework.transaction.NestedTransactionNotSupportedException;
 import org.springframework.transaction.PlatformTransactionManager;
@@ -74,7 +76,7 @@ public final class JoiningManager extends AbstractPlatformTransactionManager {
         private @Nullable OwnTransaction transaction = TransactionScope.active().orElse(null);
         private @Nullable OnStep onStep;
         private @Nullable TransactionScope scopeOfStep;
-        private Runnable checkOfSessions = () -> {};
+        private Sessions sessions = Sessions.NONE;
 
         OwnTransaction own() {
             return requireNonNull(transaction);
@@ -87,6 +89,7 @@ public final class JoiningManager extends AbstractPlatformTransactionManager {
 
         @Override
         public void flush() {
+            Sessions.flush();
             if (TransactionSynchronizationManager.isSynchronizationActive()) {
                 TransactionSynchronizationUtils.triggerFlush();
             }
@@ -127,8 +130,6 @@ public final class JoiningManager extends AbstractPlatformTransactionManager {
         }
     }
 
-    private record Suspended(OwnTransaction transaction, TransactionScope scope, boolean wasBound) {}
-
     /** Returns the transaction of an execution of this manager; null for any other manager. */
     static @Nullable OwnTransaction transactionOf(TransactionExecution execution) {
         return execution instanceof DefaultTransactionStatus status && status.getTransaction() instanceof View view
@@ -155,6 +156,7 @@ public final class JoiningManager extends AbstractPlatformTransactionManager {
             view.transaction = onStep.step;
             view.scopeOfStep = TransactionScope.of(onStep.step);
         } else {
+            requireNoLocalTransaction(definition);
             int seconds = determineTimeout(definition);
             Duration timeout = seconds == TransactionDefinition.TIMEOUT_DEFAULT ? null : Duration.ofSeconds(seconds);
             view.transaction = new SpanningTransaction(
@@ -162,6 +164,18 @@ public final class JoiningManager extends AbstractPlatformTransactionManager {
                     new SpanningTransaction.Terms(coordinator, timeout, definition.isReadOnly()));
         }
         TransactionSynchronizationManager.bindResource(view.own(), view.own());
+    }
+
+    /** The method would have joined that transaction, if its data source were not declared. */
+    private static void requireNoLocalTransaction(TransactionDefinition definition) {
+        if (definition.getPropagationBehavior() != TransactionDefinition.PROPAGATION_REQUIRES_NEW
+                && !definition.isReadOnly()
+                && BoundConnections.hasLocalTransactionOnJoiningSource()) {
+            throw new IllegalTransactionStateException(
+                    "This thread has a transaction of a manager that is no bean, on a"
+                            + " database of two-phase commit. A method inside it would commit on its own. Inject the"
+                            + " application's PlatformTransactionManager instead of creating one");
+        }
     }
 
     /** Spring also calls this for a method that joins a transaction. */
@@ -176,15 +190,15 @@ public final class JoiningManager extends AbstractPlatformTransactionManager {
             }
         }
         super.prepareSynchronization(status, definition);
-        if (view != null && status.isNewTransaction() && OuterTransactions.HAS_HIBERNATE) {
-            view.checkOfSessions = JoinedSessions.begin(view.own());
+        if (view != null && status.isNewTransaction()) {
+            view.sessions = Sessions.begin(view.own());
         }
     }
 
     @Override
     protected void prepareForCommit(DefaultTransactionStatus status) {
         if (status.isNewTransaction() && !status.isReadOnly()) {
-            ((View) status.getTransaction()).checkOfSessions.run();
+            ((View) status.getTransaction()).sessions.beforeCommit();
         }
     }
 
@@ -198,17 +212,16 @@ public final class JoiningManager extends AbstractPlatformTransactionManager {
             throw refusal;
         }
         view.transaction = null;
-        boolean wasBound = TransactionSynchronizationManager.unbindResourceIfPossible(transaction) != null;
-        return new Suspended(transaction, TransactionScope.suspended(), wasBound);
+        BoundResources hidden = new BoundResources();
+        hidden.replace(transaction, null);
+        hidden.atClose(TransactionScope.suspended()::end);
+        Sessions.suspend(hidden);
+        return hidden;
     }
 
     @Override
-    protected void doResume(@Nullable Object view, Object object) {
-        Suspended suspended = (Suspended) object;
-        suspended.scope().end();
-        if (suspended.wasBound()) {
-            TransactionSynchronizationManager.bindResource(suspended.transaction(), suspended.transaction());
-        }
+    protected void doResume(@Nullable Object view, Object hidden) {
+        ((BoundResources) hidden).close();
     }
 
     @Override
@@ -240,10 +253,13 @@ public final class JoiningManager extends AbstractPlatformTransactionManager {
     private static RuntimeException asLocalFailure(RuntimeException failure) {
         return !(failure instanceof TxnException)
                 ? failure
-                : SqlFailureKind.cause(failure)
+                : Causes.chain(failure)
+                        .filter(SQLException.class::isInstance)
+                        .map(SQLException.class::cast)
+                        .reduce((_, deeper) -> deeper)
                         .<RuntimeException>map(cause -> SQL_FAILURES.translate("Commit", null, cause))
                         .filter(each -> each instanceof DataIntegrityViolationException
-                                || each instanceof ConcurrencyFailureException)
+                                || (each instanceof ConcurrencyFailureException && SqlErrors.isContention(failure)))
                         .orElseGet(() -> rolledBack(failure));
     }
 
@@ -288,7 +304,9 @@ public final class JoiningManager extends AbstractPlatformTransactionManager {
     }
 
     @Override
-    protected void doCleanupAfterCompletion(Object view) {
-        TransactionSynchronizationManager.unbindResourceIfPossible(((View) view).own());
+    protected void doCleanupAfterCompletion(Object object) {
+        View view = (View) object;
+        TransactionSynchronizationManager.unbindResourceIfPossible(view.own());
+        view.sessions.close();
     }
 }

@@ -29,7 +29,7 @@ final class ThreadJta implements TransactionManager, UserTransaction {
         this.failures = failures;
     }
 
-    /** Hibernate begins a transaction for a block of IDs, which needs only one pool. */
+    /** Only Hibernate calls this, for a block of IDs. That needs only one pool. */
     @Override
     public void begin() throws NotSupportedException {
         if (TransactionScope.active().isPresent()) {
