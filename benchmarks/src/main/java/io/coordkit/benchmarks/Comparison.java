@@ -2,6 +2,7 @@ package io.coordkit.benchmarks;
 
 import io.coordkit.benchmarks.Rounds.Workers;
 import java.io.BufferedReader;
+import java.io.File;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
 import java.nio.file.Path;
@@ -64,13 +65,15 @@ record Comparison(String ours, String peers, Ratio ratio, String remark) {
     }
 
     /** Runs a main class in a new JVM, and returns what it has passed to {@link #tellParent}. */
-    static Comparison ofProcess(Class<?> main, String argument) throws IOException {
+    static Comparison ofProcess(Class<?> main, String argument, String... moreClassPath) throws IOException {
         List<String> command = new ArrayList<>(
                 List.of(Path.of(System.getProperty("java.home"), "bin", "java").toString()));
         ManagementFactory.getRuntimeMXBean().getInputArguments().stream()
                 .filter(option -> option.startsWith("-D"))
                 .forEach(command::add);
-        command.addAll(List.of("-cp", System.getProperty("java.class.path"), main.getName(), argument));
+        String classPath = Stream.concat(Stream.of(System.getProperty("java.class.path")), Stream.of(moreClassPath))
+                .collect(Collectors.joining(File.pathSeparator));
+        command.addAll(List.of("-cp", classPath, main.getName(), argument));
         Process process = new ProcessBuilder(command)
                 .redirectError(ProcessBuilder.Redirect.INHERIT)
                 .start();

@@ -25,6 +25,11 @@ final class FurtherTable {
             new Row("OwnLocks", "MySQL, 8 threads with their own locks", "ShedLock", twice(SqlTable::ownLocks, 5)),
             new Row("BusyLock", "MySQL, 8 clients that compete for one lock", "ShedLock", twice(SqlTable::busyLock, 3)),
             new Row(
+                    "Atomikos",
+                    "`@Transactional` with JPA on two MySQL servers, 16 threads",
+                    "Atomikos",
+                    AtomikosTable::inOwnProcesses),
+            new Row(
                     "Saga",
                     "A saga with three local steps on PostgreSQL, 16 threads",
                     "DBOS Transact",

@@ -199,7 +199,7 @@ abstract class SnapshotCases {
     }
 
     @Test
-    void transactionsOfCoordkit_withoutSpring_rejectAnOldRead() throws Exception {
+    void transactionsOfCoordkit_withoutSpring_rejectAnOldRead_thatTheyCannotRenew() throws Exception {
         String repeatable =
                 isPostgreSql ? url + "&options=-c%20default_transaction_isolation=repeatable%5C%20read" : url;
         try (Coordkit kit = Coordkit.open(CoordkitConfig.fromMap(Map.of(
@@ -209,6 +209,7 @@ abstract class SnapshotCases {
             assertThatThrownBy(() -> kit.twoPhase()
                             .begin(UUID.randomUUID().toString())
                             .run(tx -> {
+                                on(tx.connection("shop")).update("INSERT INTO purchase (buyer) VALUES (1)");
                                 readLockRead(tx.connection("shop"));
                                 return true;
                             })
@@ -222,8 +223,7 @@ abstract class SnapshotCases {
             kit.twoPhase()
                     .begin(UUID.randomUUID().toString())
                     .run(tx -> {
-                        Connection connection = tx.connection("shop");
-                        locked(() -> on(connection).queryForList(READ));
+                        readLockRead(tx.connection("shop"));
                         return true;
                     })
                     .orElseThrow();

@@ -7,6 +7,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.txn.TwoPhase;
 import jakarta.persistence.EntityManagerFactory;
 import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Map;
 import java.util.UUID;
@@ -22,6 +23,7 @@ import org.springframework.context.ConfigurableApplicationContext;
 import org.springframework.context.annotation.Bean;
 import org.springframework.core.env.Environment;
 import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.AbstractDataSource;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
 import org.springframework.jdbc.datasource.lookup.AbstractRoutingDataSource;
@@ -231,6 +233,28 @@ class DeclaredDatabasesTest {
 
             assertThatThrownBy(application::run).hasStackTraceContaining("could not wrap it");
         }
+    }
+
+    static class HidingWrapper {
+        @Bean
+        PlatformTransactionManager hidden(@Qualifier("south") DataSource south) {
+            return new DataSourceTransactionManager(new AbstractDataSource() {
+                @Override
+                public Connection getConnection() throws SQLException {
+                    return south.getConnection();
+                }
+
+                @Override
+                public Connection getConnection(String user, String password) throws SQLException {
+                    return getConnection();
+                }
+            });
+        }
+    }
+
+    @Test
+    void aWrapperThatHidesADeclaredBean_failsTheStart() {
+        assertThatThrownBy(() -> run(HidingWrapper.class, LOG, SOUTH)).hasStackTraceContaining("which hides it");
     }
 
     static class OtherPool {

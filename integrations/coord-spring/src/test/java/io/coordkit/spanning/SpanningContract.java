@@ -360,7 +360,10 @@ abstract class SpanningContract extends SpringScenarios {
     void aStep_cannotWriteBesideItsTransaction() throws Exception {
         List<Bank.Code> mistakes = List.of(
                 () -> transfer(10),
-                () -> transferEntities(10),
+                () -> {
+                    transferEntities(10);
+                    bank.payees.flush();
+                },
                 () -> tx.requiresNew(this::writeNotes),
                 () -> tx.notSupported(this::writeNotes));
 

@@ -6,6 +6,9 @@ import static io.coordkit.txn.twophase.TestShop.write;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.internal.framework.Branches;
+import io.coordkit.internal.framework.JoiningSource;
+import io.coordkit.internal.framework.TransactionConnections;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.SqlEndpoint;
 import io.coordkit.txn.Outcome;
@@ -25,6 +28,7 @@ import io.coordkit.txn.twophase.XaDatabase;
 import io.coordkit.txn.twophase.XaSources;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
@@ -129,6 +133,31 @@ abstract class StalledReplicaCases {
         assertThat(other.outcome("paid")).isEmpty();
         assertWaitsForReplica("SELECT id FROM item");
         assertThat(other.outcome("paid")).map(TxnStatus::state).contains(TxnState.COMMITTED);
+    }
+
+    /** MySQL lists such a commit as prepared, and nothing else tells of it. A kill would end its wait. */
+    @Test
+    void aFrameworksCommitInOneDatabase_outlastsTheScansOfOthers() throws Exception {
+        AtomicInteger scans = new AtomicInteger();
+        shop.open(shop.builder(XaDatabase.of("shop", WatchedSource.of(shop.source(), scans::incrementAndGet)), false)
+                .scanEvery(Duration.ofMillis(100)));
+        var opener = (Branches.Opener) shop.coordinator(shop.source(), false).begin("unnamed");
+        Branches branches = opener.open(new TransactionConnections(), Duration.ofSeconds(3), false);
+        long began = System.nanoTime();
+        var source = (JoiningSource) XaDatabase.joining("shop", (DataSource) shop.source());
+        TwoPhaseFixture.execute(branches.connection(source), insert("paid"));
+        endpoint.stallReplica();
+
+        CompletableFuture<Void> commit = CompletableFuture.runAsync(branches::commit, Thread.ofPlatform()::start);
+        Patiently.await(
+                "the deadline",
+                MAX_WAIT,
+                () -> System.nanoTime() - began > Duration.ofSeconds(4).toNanos());
+        int before = scans.get();
+        Patiently.await("scans after the deadline", MAX_WAIT, () -> scans.get() > before + 2 * SCANS);
+
+        assertWaitsForReplica("SELECT id FROM item");
+        assertThat(commit).succeedsWithin(MAX_WAIT);
     }
 
     @Test

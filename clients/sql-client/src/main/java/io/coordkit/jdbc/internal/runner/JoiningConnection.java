@@ -110,6 +110,9 @@ final class JoiningConnection implements InvocationHandler {
                     joined = null;
                 }
                 isUsed = true;
+                if (first == JoiningSource.class) {
+                    yield method.getName().equals("unwrap") ? source : true;
+                }
                 OwnTransaction transaction = transaction();
                 yield transaction == null
                         ? onPool((Connection) proxy, method, arguments)

@@ -6,8 +6,11 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.internal.framework.JoiningSource;
 import io.coordkit.internal.framework.WatchedSource;
 import io.coordkit.jdbc.internal.runner.JoiningSources;
+import io.coordkit.jdbc.internal.xa.HikariSettings;
 import io.coordkit.spring.internal.BeanNames;
 import io.coordkit.txn.TwoPhase;
+import java.sql.Connection;
+import java.sql.SQLException;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Map;
@@ -16,6 +19,7 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.BeanCreationNotAllowedException;
 import org.springframework.beans.factory.BeanCurrentlyInCreationException;
@@ -151,6 +155,11 @@ public final class DeclaredDatabases implements BeanPostProcessor, PriorityOrder
         if (JoiningSources.exist() && HAS_JPA && OuterTransactions.HAS_HIBERNATE) {
             Jpa.check(beans);
         }
+        if (!declared.isEmpty()) {
+            beans.getBeansOfType(PlatformTransactionManager.class, false, false)
+                    .forEach((name, manager) -> DataSourceKeys.ofManager(manager)
+                            .ifPresent(source -> requireNoHiddenJoining(source, name)));
+        }
         for (String name :
                 declared.isEmpty() ? new String[0] : beans.getBeanNamesForType(DataSource.class, false, false)) {
             if (declared.values().stream().anyMatch(word -> isMeant(word, name))
@@ -160,6 +169,25 @@ public final class DeclaredDatabases implements BeanPostProcessor, PriorityOrder
                         + " could not wrap it: it was registered as an object, or created before Spring's post-processors."
                         + " Let its @Bean method return XaDatabase.joining(name, pool)");
             }
+        }
+    }
+
+    /** Only a connection shows what is behind a wrapper that cannot be unwrapped. */
+    private static void requireNoHiddenJoining(DataSource source, String manager) {
+        if (HikariSettings.of(source).isPresent()) {
+            return;
+        }
+        try (Connection connection = source.getConnection()) {
+            if (connection.isWrapperFor(JoiningSource.class)) {
+                throw new ConfigurationException("Transaction manager '" + manager + "' reaches a database of two-phase"
+                        + " commit through " + source.getClass().getName() + ", which hides it. Its transactions would"
+                        + " cover only that database. Let this class extend DelegatingDataSource, or pass on unwrap"
+                        + " and isWrapperFor");
+            }
+        } catch (ConfigurationException e) {
+            throw e;
+        } catch (SQLException | RuntimeException e) { // the database may be down, or a router may need a tenant
+            LoggerFactory.getLogger(DeclaredDatabases.class).debug("Manager '{}' got no connection", manager, e);
         }
     }
 

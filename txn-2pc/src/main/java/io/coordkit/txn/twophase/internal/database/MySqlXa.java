@@ -223,9 +223,11 @@ final class MySqlXa implements XaDialect {
         return isMariaDb && answer.errorCode == XAException.XA_RBROLLBACK;
     }
 
+    /** MySQL also lists a one-phase commit that waits for a replica. A kill would end that wait, and show the commit. */
     @Override
     public boolean endHolder(Statements sql, BranchXid xid) throws SQLException {
-        return kill(sql, xid.connection(), LOCK_PREFIX + xid.connection());
+        return !runs(sql, xid.connection(), "XA COMMIT % ONE PHASE")
+                && kill(sql, xid.connection(), LOCK_PREFIX + xid.connection());
     }
 
     /**
@@ -233,7 +235,7 @@ final class MySqlXa implements XaDialect {
      * On MariaDB, also returns false while it runs an XA statement, which may be waiting for a replica.
      */
     private static boolean kill(Statements sql, long number, String lock) throws SQLException {
-        if (!holds(sql, number, lock) || (!sql.dialect().mayCancelCommit() && runsXaStatement(sql, number))) {
+        if (!holds(sql, number, lock) || (!sql.dialect().mayCancelCommit() && runs(sql, number, "XA %"))) {
             return false;
         }
         try {
@@ -247,9 +249,9 @@ final class MySqlXa implements XaDialect {
         }
     }
 
-    private static boolean runsXaStatement(Statements sql, long number) throws SQLException {
-        String running = "SELECT 1 FROM information_schema.processlist WHERE id = ? AND info LIKE 'XA %'";
-        return sql.first(row -> true, running, number).isPresent();
+    private static boolean runs(Statements sql, long number, String pattern) throws SQLException {
+        String running = "SELECT 1 FROM information_schema.processlist WHERE id = ? AND info LIKE ?";
+        return sql.first(row -> true, running, number, pattern).isPresent();
     }
 
     private static boolean holds(Statements sql, long number, String lock) throws SQLException {

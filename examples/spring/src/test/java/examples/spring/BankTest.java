@@ -1,0 +1,50 @@
+package examples.spring;
+
+import java.util.regex.Pattern;
+
+import java.util.ArrayList;
+import io.coordkit.testkit.ChildJvm;
+import java.time.Duration;
+import java.io.IOException;
+import java.util.List;
+import io.coordkit.testkit.server.Servers;
+import io.coordkit.testkit.server.SqlServer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+import examples.bank.Bank;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import org.junit.jupiter.api.io.TempDir;
+import static org.assertj.core.api.Assertions.assertThat;
+
+/** Runs the example of docs/guides/spring-two-phase.md, with MariaDB in place of MySQL. */
+@Tag("extended")
+class BankTest {
+    private static String parameter(String url, String name) {
+        return Pattern.compile("[?&]" + name + "=([^&]*)").matcher(url).results().map(found -> found.group(1)).findFirst().orElse("");
+    }
+
+    @Test
+    void printsWhatTheGuideShows(@TempDir Path folder) throws IOException {
+        SqlServer server = Servers.shared().mariaDb();
+        List<String> arguments = new ArrayList<>(List.of("--spring.config.name=bank"));
+        for (String name : List.of("north", "south")) {
+            String url = server.createDatabase("bank_" + name);
+            arguments.add("--bank." + name + ".jdbc-url=" + url);
+            arguments.add("--bank." + name + ".username=" + parameter(url, "user"));
+            arguments.add("--bank." + name + ".password=" + parameter(url, "password"));
+        }
+        Path output = folder.resolve("output");
+
+        try (ChildJvm bank = ChildJvm.startOn(
+                System.getProperty("java.class.path"), Bank.class, output, arguments.toArray(String[]::new))) {
+            assertThat(bank.waitFor(Duration.ofMinutes(3))).as(Files.readString(output)).hasValue(0);
+        }
+
+        String guide = Files.readString(Path.of("../../docs/guides/spring-two-phase.md"));
+        List<String> shown = guide.split("```text\n", -1)[1].split("```", -1)[0].lines().toList();
+        assertThat(shown).hasSize(3);
+        assertThat(Files.readAllLines(output)).containsSubsequence(shown);
+    }
+}
