@@ -10,7 +10,6 @@ import jakarta.persistence.EntityManager;
 import jakarta.persistence.Id;
 import jakarta.persistence.PersistenceContext;
 import jakarta.persistence.Table;
-import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -46,19 +45,22 @@ final class AtomikosTable {
 
     private AtomikosTable() {}
 
-    static PeerTable.Results inOwnProcesses() throws IOException {
-        String libraries = Files.readString(Path.of(System.getProperty("bench.provided")));
-        return new PeerTable.Results(
-                Comparison.ofProcess(AtomikosTable.class, "direct", libraries),
-                Comparison.ofProcess(AtomikosTable.class, "delayed", libraries));
+    /** Threads of Atomikos would keep the process alive. */
+    public static void main(String[] arguments) throws Exception {
+        Thread.currentThread().setUncaughtExceptionHandler((thread, failure) -> {
+            thread.getThreadGroup().uncaughtException(thread, failure);
+            System.exit(1);
+        });
+        run(arguments[0].equals("direct"));
+        System.exit(0);
     }
 
-    public static void main(String[] arguments) throws Exception {
+    private static void run(boolean isDirect) throws Exception {
         LogManager.getLogManager().reset();
         Path log = Files.createTempDirectory("atomikos");
         System.setProperty("com.atomikos.icatch.log_base_dir", log.toString());
         System.setProperty("com.atomikos.icatch.registered", "true");
-        try (Network network = arguments[0].equals("direct") ? Network.direct() : Network.delayed();
+        try (Network network = isDirect ? Network.direct() : Network.delayed();
                 SqlServer north = Database.MYSQL.start();
                 SqlServer south = Database.MYSQL.start()) {
             // MySQL's driver takes servers with the same host name for one server, and would join their branches.

@@ -3,6 +3,9 @@ package io.coordkit.benchmarks;
 import static io.coordkit.benchmarks.PeerTable.twice;
 
 import io.coordkit.benchmarks.PeerTable.Row;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 
 /** The rows that only the manual's page has: the options for MySQL, and the extras. */
@@ -28,7 +31,7 @@ final class FurtherTable {
                     "Atomikos",
                     "`@Transactional` with JPA on two MySQL servers, 16 threads",
                     "Atomikos",
-                    AtomikosTable::inOwnProcesses),
+                    FurtherTable::besideAtomikos),
             new Row(
                     "Saga",
                     "A saga with three local steps on PostgreSQL, 16 threads",
@@ -46,4 +49,11 @@ final class FurtherTable {
                     twice(MessageTable::besideModulith, 14)));
 
     private FurtherTable() {}
+
+    private static PeerTable.Results besideAtomikos() throws IOException {
+        String libraries = Files.readString(Path.of(System.getProperty("bench.provided")));
+        return new PeerTable.Results(
+                Comparison.ofProcess(AtomikosTable.class, "direct", libraries),
+                Comparison.ofProcess(AtomikosTable.class, "delayed", libraries));
+    }
 }
