@@ -114,6 +114,7 @@ abstract class SpringScenarios {
                 database.queryForObject("SELECT balance FROM account WHERE id = 1", Integer.class));
     }
 
+    @SuppressWarnings("DoNotCallSuggester") // stands for business code that fails
     static void refuse() {
         throw new IllegalStateException("planned");
     }

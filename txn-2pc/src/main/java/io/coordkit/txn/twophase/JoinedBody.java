@@ -24,7 +24,7 @@ import javax.sql.DataSource;
 abstract sealed class JoinedBody extends OwnTransaction {
     private ApplicationFramework.Body framework = new ApplicationFramework.Body() {};
 
-    private interface Code<T, E extends Exception> {
+    interface Code<T, E extends Exception> {
         T run() throws E;
     }
 

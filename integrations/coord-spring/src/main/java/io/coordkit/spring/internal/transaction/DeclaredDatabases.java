@@ -23,6 +23,7 @@ import org.slf4j.LoggerFactory;
 import org.springframework.beans.factory.BeanCreationException;
 import org.springframework.beans.factory.BeanCreationNotAllowedException;
 import org.springframework.beans.factory.BeanCurrentlyInCreationException;
+import org.springframework.beans.factory.BeanFactoryUtils;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
@@ -256,7 +257,8 @@ public final class DeclaredDatabases implements BeanPostProcessor, PriorityOrder
 
         static void check(ConfigurableListableBeanFactory beans) {
             beans.getBeansOfType(LocalContainerEntityManagerFactoryBean.class, false, false)
-                    .forEach(HibernateJta::requireOwnConnections);
+                    .forEach((name, unit) ->
+                            HibernateJta.requireOwnConnections(BeanFactoryUtils.transformedBeanName(name), unit));
         }
 
         private static void requireHibernate(LocalContainerEntityManagerFactoryBean unit, String name) {
