@@ -30,12 +30,18 @@ public class Bank {
     @Bean
     @Primary
     LocalContainerEntityManagerFactoryBean entityManagerFactory(EntityManagerFactoryBuilder jpa) {
-        return jpa.dataSource(north()).packages(Account.class).persistenceUnit("north").build();
+        return jpa.dataSource(north())
+                .packages(Account.class)
+                .persistenceUnit("north")
+                .build();
     }
 
     @Bean
     LocalContainerEntityManagerFactoryBean southUnit(EntityManagerFactoryBuilder jpa) {
-        return jpa.dataSource(south()).packages(Account.class).persistenceUnit("south").build();
+        return jpa.dataSource(south())
+                .packages(Account.class)
+                .persistenceUnit("south")
+                .build();
     }
 
     public static void main(String[] args) {
