@@ -104,6 +104,11 @@
     </dependency>
     <dependency>
       <groupId>io.coordkit</groupId>
+      <artifactId>sql-client</artifactId>
+      <optional>true</optional>
+    </dependency>
+    <dependency>
+      <groupId>io.coordkit</groupId>
       <artifactId>txn-http</artifactId>
       <optional>true</optional>
     </dependency>

@@ -33,7 +33,11 @@ import org.springframework.transaction.TransactionManager;
             "org.springframework.boot.autoconfigure.transaction.TransactionAutoConfiguration"
         })
 @ConditionalOnCoordkit
-@ConditionalOnClass(name = "org.springframework.jdbc.datasource.ConnectionHolder")
+@ConditionalOnClass(
+        name = {
+            "org.springframework.jdbc.datasource.ConnectionHolder",
+            "io.coordkit.jdbc.internal.runner.JoiningSources"
+        })
 class TwoPhaseAutoConfiguration {
     private static final String DATABASES = "coordkitDeclaredDatabases";
 

@@ -4,15 +4,26 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
+import io.coordkit.txn.Payload;
 import io.coordkit.txn.TwoPhase;
+import io.coordkit.txn.spi.BranchCall;
+import io.coordkit.txn.spi.InquiryReply;
+import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.spi.TxnOrigin;
+import io.coordkit.txn.twophase.XaDatabase;
+import io.coordkit.txn.twophase.XaParticipant;
 import jakarta.persistence.EntityManagerFactory;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Map;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
+import org.h2.jdbcx.JdbcDataSource;
 import org.hibernate.engine.jdbc.connections.spi.AbstractDataSourceBasedMultiTenantConnectionProviderImpl;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.InitializingBean;
@@ -32,9 +43,12 @@ import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.support.AbstractPlatformTransactionManager;
+import org.springframework.transaction.support.TransactionSynchronization;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Which beans take part in two-phase commit, and that the others stay as they are. */
+@Tag("extended")
 class DeclaredDatabasesTest {
     private static final String DEBIT = "UPDATE account SET balance = balance - 10";
     private static final String LOG = "coordkit.two-phase.log=app:north";
@@ -255,6 +269,26 @@ class DeclaredDatabasesTest {
     @Test
     void aWrapperThatHidesADeclaredBean_failsTheStart() {
         assertThatThrownBy(() -> run(HidingWrapper.class, LOG, SOUTH)).hasStackTraceContaining("which hides it");
+    }
+
+    @Test
+    void theWorkOfAnXaParticipant_takesNoCallback() {
+        JdbcDataSource driver = new JdbcDataSource();
+        driver.setURL(databases.south());
+        TxnOrigin origin = new TxnOrigin("home", "dead/1", 1, Instant.now().plusSeconds(60));
+        try (XaParticipant<byte[]> participant = XaParticipant.<byte[]>on(
+                        XaDatabase.of("south", driver),
+                        (_, _, _) -> TransactionSynchronizationManager.registerSynchronization(
+                                new TransactionSynchronization() {}),
+                        bytes -> bytes)
+                .asks("home", _ -> CompletableFuture.completedStage(new InquiryReply.Undecided()))
+                .open()) {
+            var reply = participant.call(
+                    new BranchCall("order", "1", "south", Operation.TRY, 1, origin, Payload.of(new byte[1]), ""));
+
+            assertThatThrownBy(reply.toCompletableFuture()::join)
+                    .hasStackTraceContaining("another process may commit it");
+        }
     }
 
     static class OtherPool {

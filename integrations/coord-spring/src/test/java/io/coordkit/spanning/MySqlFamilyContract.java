@@ -3,6 +3,7 @@ package io.coordkit.spanning;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.txn.OutcomeUnknownException;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.util.ArrayList;
@@ -13,6 +14,9 @@ import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.springframework.dao.QueryTimeoutException;
 import org.springframework.jdbc.support.incrementer.MySQLMaxValueIncrementer;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.TransactionSystemException;
+import org.springframework.transaction.support.TransactionTemplate;
 
 /** What only MySQL and MariaDB have, or can show. */
 abstract class MySqlFamilyContract extends SpanningContract {
@@ -55,6 +59,28 @@ abstract class MySqlFamilyContract extends SpanningContract {
         }
 
         assertThat(databases.balances()).containsExactly(90, 100);
+    }
+
+    @Test
+    void anUnknownOutcome_tellsNoListener_andEndsAlikeInBoth() throws Exception {
+        TransactionTemplate transaction = new TransactionTemplate(beans.getBean(PlatformTransactionManager.class));
+        transaction.setTimeout(5);
+        try (Connection other = DriverManager.getConnection(databases.north())) {
+            other.setAutoCommit(false);
+            other.setTransactionIsolation(Connection.TRANSACTION_REPEATABLE_READ);
+
+            assertThatThrownBy(() -> transaction.executeWithoutResult(_ -> unchecked(() -> {
+                        transfer(10);
+                        other.createStatement()
+                                .execute("SELECT gid FROM coordkit_txn_log FOR UPDATE"); // blocks inserts
+                    })))
+                    .isInstanceOf(TransactionSystemException.class)
+                    .hasCauseInstanceOf(OutcomeUnknownException.class);
+        }
+
+        assertThat(databases.numbers("SELECT balance FROM account FOR UPDATE"))
+                .isIn(List.of(100, 100), List.of(90, 110));
+        assertThat(bank.seen).isEmpty();
     }
 
     @Test

@@ -89,7 +89,10 @@ abstract class SpanningContract extends SpringScenarios {
 
     @Test
     void oneDatabase_throwsWhatALocalManagerThrows() {
-        assertThatThrownBy(() -> tx.required(() -> payer().balance = 150))
+        Account duplicate = new Account();
+        duplicate.id = 1;
+
+        assertThatThrownBy(() -> tx.required(() -> bank.payers.persist(duplicate)))
                 .isInstanceOf(DataIntegrityViolationException.class);
         assertThatThrownBy(() -> tx.required(() -> {
                     payer().balance -= 10;

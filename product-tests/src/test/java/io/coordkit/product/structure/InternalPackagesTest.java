@@ -61,6 +61,7 @@ class InternalPackagesTest {
             modules("coord-spring").mayUse("internal internal.assembly internal.framework internal.hook internal.sql"),
             modules("coord-spring")
                     .mayUse("id.internal lock.internal lock.internal.engine outbox.internal txn.internal"),
+            modules("coord-spring").mayUse("jdbc.internal.runner"), // only if there are joining sources
             modules("coord-spring-boot*-starter").mayUse("spring.internal"),
 
             // Tools. Only coordctl connects to stores itself.

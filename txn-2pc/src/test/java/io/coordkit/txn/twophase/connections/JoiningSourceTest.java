@@ -4,6 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.coordkit.Coordkit;
+import io.coordkit.internal.framework.Branches;
+import io.coordkit.internal.framework.JoiningSource;
+import io.coordkit.internal.framework.TransactionConnections;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.InquiryReply;
@@ -11,6 +14,7 @@ import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.twophase.TestShop;
 import io.coordkit.txn.twophase.XaDatabase;
 import io.coordkit.txn.twophase.XaParticipant;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
@@ -72,6 +76,30 @@ class JoiningSourceTest {
         assertThatThrownBy(() -> begin().run(tx -> debitAndFail())).hasMessage("planned after 1");
         assertThat(balance()).isEqualTo(100);
         begin().run(tx -> debit()).orElseThrow();
+        assertThat(balance()).isEqualTo(30);
+    }
+
+    @Test
+    void aFrameworksTransaction_hasTheDefaultTimeout_onlyOnSeveralDatabases() throws Exception {
+        JdbcDataSource other = database();
+        var south = (JoiningSource) XaDatabase.joining("south", other);
+        Duration timeout = Duration.ofMillis(200);
+        kit.close();
+        try (Coordkit both = Coordkit.on(pool)
+                .xaDatabase("north", pool)
+                .xaDatabase("south", other)
+                .open()) {
+            var opener = (Branches.Opener) both.twoPhase().begin("slow").timeout(timeout);
+            Branches branches = opener.open(new TransactionConnections(), null, false);
+            Connection first = branches.connection((JoiningSource) north);
+
+            Thread.sleep(timeout.multipliedBy(2));
+
+            first.createStatement().execute("UPDATE account SET balance = 30");
+            assertThatThrownBy(() -> branches.connection(south))
+                    .hasMessageContaining("spring.transaction.default-timeout");
+            branches.commit();
+        }
         assertThat(balance()).isEqualTo(30);
     }
 

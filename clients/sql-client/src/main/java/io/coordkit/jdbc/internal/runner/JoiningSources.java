@@ -54,8 +54,16 @@ public final class JoiningSources {
         }
     }
 
-    /** Wraps a connection so that it runs a check before each statement that may write. */
-    public static Connection beforeWrites(Connection connection, CommitBlocker.Check check) {
+    /** Whether the source lends a connection of a joining source, also if it cannot be unwrapped. Borrows one. */
+    public static boolean areHiddenBy(DataSource source) throws SQLException {
+        try (Connection connection = source.getConnection()) {
+            return connection.isWrapperFor(JoiningSource.class);
+        }
+    }
+
+    /** Borrows a connection that runs a check before each statement that may write. */
+    public static Connection borrowWatched(DataSource source, CommitBlocker.Check check) throws SQLException {
+        Connection connection = source.getConnection();
         return WatchedConnection.of(connection, sql -> {
             if (UserSql.mayWrite(sql, connection)) {
                 check.run();

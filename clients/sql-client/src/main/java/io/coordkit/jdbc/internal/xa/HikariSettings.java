@@ -48,7 +48,7 @@ public final class HikariSettings {
         }
     }
 
-    public boolean areOf(DataSource source) {
+    boolean areOf(DataSource source) {
         return source.equals(pool.target());
     }
 
@@ -94,7 +94,7 @@ public final class HikariSettings {
     }
 
     /** Returns a setting that changes what statements read or store, and that connections of this URL would miss. */
-    public Optional<String> missingFrom(String otherUrl) {
+    Optional<String> missingFrom(String otherUrl) {
         return text("getConnectionInitSql")
                 .map(_ -> "connectionInitSql")
                 .or(() -> AFFECTS_DATA

@@ -5,11 +5,10 @@ import static java.util.Objects.requireNonNull;
 import io.coordkit.ConfigurationException;
 import io.coordkit.internal.framework.JoiningSource;
 import io.coordkit.internal.framework.WatchedSource;
+import io.coordkit.internal.sql.DriverTypes;
 import io.coordkit.jdbc.internal.runner.JoiningSources;
-import io.coordkit.jdbc.internal.xa.HikariSettings;
 import io.coordkit.spring.internal.BeanNames;
 import io.coordkit.txn.TwoPhase;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.temporal.ChronoUnit;
 import java.util.List;
@@ -175,11 +174,9 @@ public final class DeclaredDatabases implements BeanPostProcessor, PriorityOrder
 
     /** Only a connection shows what is behind a wrapper that cannot be unwrapped. */
     private static void requireNoHiddenJoining(DataSource source, String manager) {
-        if (HikariSettings.of(source).isPresent()) {
-            return;
-        }
-        try (Connection connection = source.getConnection()) {
-            if (connection.isWrapperFor(JoiningSource.class)) {
+        try {
+            if (DriverTypes.unwrap(source, "com.zaxxer.hikari.HikariDataSource").isEmpty()
+                    && JoiningSources.areHiddenBy(source)) {
                 throw new ConfigurationException("Transaction manager '" + manager + "' reaches a database of two-phase"
                         + " commit through " + source.getClass().getName() + ", which hides it. Its transactions would"
                         + " cover only that database. Let this class extend DelegatingDataSource, or pass on unwrap"

@@ -108,7 +108,7 @@ final class PlainConnection extends ConnectionHolder implements TransactionSynch
         @Override
         public Connection getConnection() {
             try {
-                return JoiningSources.beforeWrites(source.getConnection(), () -> rejectIfDeclared(body, source));
+                return JoiningSources.borrowWatched(source, () -> rejectIfDeclared(body, source));
             } catch (SQLException e) {
                 throw new CannotGetJdbcConnectionException("The data source gave no connection", e);
             }

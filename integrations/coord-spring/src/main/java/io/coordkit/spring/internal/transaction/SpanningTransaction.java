@@ -6,6 +6,7 @@ import io.coordkit.internal.framework.OwnTransaction;
 import io.coordkit.internal.framework.TransactionConnections;
 import io.coordkit.internal.framework.TransactionScope;
 import io.coordkit.jdbc.internal.runner.JoiningSources;
+import io.coordkit.jdbc.internal.runner.PoolBranch;
 import io.coordkit.txn.OutcomeUnknownException;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.TxnException;

@@ -10,6 +10,7 @@ import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableState;
 import io.coordkit.jdbc.internal.SqlRetryPolicy;
 import io.coordkit.jdbc.internal.xa.ControlConnections;
+import io.coordkit.jdbc.internal.xa.JoinedPools;
 import io.coordkit.jdbc.internal.xa.XaConnector;
 import io.coordkit.jdbc.internal.xa.XaPool;
 import io.coordkit.txn.TxnException;
@@ -80,7 +81,7 @@ public final class OpenDatabase implements OwnDatabase {
         this.open = new OpenBranches(name, registration, pool, abandoned, prepared);
         this.preparation = new BranchPreparation(name, open, prepared);
         this.completion = new BranchCompletion(name, registration, open, prepared);
-        this.pools = new JoinedPools(database, connections);
+        this.pools = new JoinedPools(name, database.source(), connections);
         this.workers = Threads.ofOpener().pool("coordkit-xa-" + name, database.maxConnections(), QUEUE);
     }
 

@@ -1,11 +1,10 @@
-package io.coordkit.spring.internal.transaction;
+package io.coordkit.jdbc.internal.runner;
 
 import io.coordkit.internal.framework.Branches;
 import io.coordkit.internal.framework.JoiningSource;
 import io.coordkit.internal.framework.TransactionConnections;
 import io.coordkit.internal.snapshot.SnapshotWatch;
 import io.coordkit.internal.sql.SqlFailureKind;
-import io.coordkit.jdbc.internal.runner.CommitBlocker;
 import io.coordkit.txn.OutcomeUnknownException;
 import io.coordkit.txn.TxnException;
 import java.sql.Connection;
@@ -16,12 +15,9 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
-import org.springframework.jdbc.datasource.DataSourceUtils;
-import org.springframework.jdbc.support.JdbcUtils;
-import org.springframework.transaction.support.DefaultTransactionDefinition;
 
 /** An ordinary local transaction on the pool of one joining source. For one thread at a time. */
-final class PoolBranch implements Branches {
+public final class PoolBranch implements Branches {
     private static final Logger log = LoggerFactory.getLogger(PoolBranch.class);
 
     private final TransactionConnections connections;
@@ -31,7 +27,7 @@ final class PoolBranch implements Branches {
     private @Nullable Integer usualIsolation;
     private boolean hadAutoCommit;
 
-    PoolBranch(TransactionConnections connections, boolean isReadOnly) {
+    public PoolBranch(TransactionConnections connections, boolean isReadOnly) {
         this.connections = connections;
         this.isReadOnly = isReadOnly;
     }
@@ -56,15 +52,18 @@ final class PoolBranch implements Branches {
         Connection borrowed = SnapshotWatch.ofApplication(() -> isReadOnly, new AtomicBoolean())
                 .on(pool.getConnection());
         try {
-            DefaultTransactionDefinition settings = new DefaultTransactionDefinition();
-            settings.setReadOnly(isReadOnly);
-            settings.setIsolationLevel(connections.isolation());
-            usualIsolation = DataSourceUtils.prepareConnectionForTransaction(borrowed, settings);
+            if (isReadOnly) {
+                borrowed.setReadOnly(true);
+            }
+            if (connections.isolation() != TransactionConnections.DEFAULT_ISOLATION) {
+                usualIsolation = borrowed.getTransactionIsolation();
+                borrowed.setTransactionIsolation(connections.isolation());
+            }
             hadAutoCommit = borrowed.getAutoCommit();
             borrowed.setAutoCommit(false);
             return borrowed;
         } catch (SQLException | RuntimeException e) {
-            JdbcUtils.closeConnection(borrowed);
+            giveBack(borrowed);
             throw e;
         }
     }
@@ -102,7 +101,12 @@ final class PoolBranch implements Branches {
             if (hadAutoCommit) {
                 ended.setAutoCommit(true);
             }
-            DataSourceUtils.resetConnectionAfterTransaction(ended, usualIsolation, isReadOnly);
+            if (usualIsolation != null) {
+                ended.setTransactionIsolation(usualIsolation);
+            }
+            if (isReadOnly) {
+                ended.setReadOnly(false);
+            }
         } catch (SQLException e) {
             log.debug("A connection of database '{}' could not be reset", database, e);
         }

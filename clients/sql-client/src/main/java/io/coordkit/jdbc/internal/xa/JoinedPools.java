@@ -1,4 +1,4 @@
-package io.coordkit.txn.twophase.internal.database;
+package io.coordkit.jdbc.internal.xa;
 
 import io.coordkit.internal.framework.JoiningSource;
 import io.coordkit.internal.framework.TransactionConnections;
@@ -6,11 +6,7 @@ import io.coordkit.internal.sql.Statements;
 import io.coordkit.jdbc.internal.SameDatabase;
 import io.coordkit.jdbc.internal.pool.KnownPool;
 import io.coordkit.jdbc.internal.runner.CommitBlocker;
-import io.coordkit.jdbc.internal.xa.ControlConnections;
-import io.coordkit.jdbc.internal.xa.FreshXaSource;
-import io.coordkit.jdbc.internal.xa.HikariSettings;
 import io.coordkit.sql.JdbcUrl;
-import io.coordkit.txn.twophase.XaDatabase;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
@@ -21,13 +17,15 @@ import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.concurrent.ConcurrentHashMap;
 import javax.sql.DataSource;
+import javax.sql.XADataSource;
 
 /**
  * Compares the application's data sources with one declared database. URLs have aliases, so the servers are asked, once
  * for each URL. Thread-safe.
  */
 public final class JoinedPools {
-    private final XaDatabase database;
+    private final String database;
+    private final XADataSource xa;
     private final ControlConnections connections;
     private final Map<String, Comparison> ofUrls = new ConcurrentHashMap<>();
 
@@ -40,8 +38,9 @@ public final class JoinedPools {
      */
     private record Comparison(String place, boolean isSame, int isolation, Optional<String> missing) {}
 
-    JoinedPools(XaDatabase database, ControlConnections connections) {
+    public JoinedPools(String database, XADataSource xa, ControlConnections connections) {
         this.database = database;
+        this.xa = xa;
         this.connections = connections;
     }
 
@@ -56,25 +55,23 @@ public final class JoinedPools {
      */
     public int admit(JoiningSource source) throws SQLException {
         DataSource pool = source.pool();
-        if (pool.equals(database.source())
-                || FreshXaSource.poolOf(database.source())
-                        .filter(own -> own.areOf(pool))
-                        .isPresent()) {
+        if (pool.equals(xa)
+                || FreshXaSource.poolOf(xa).filter(own -> own.areOf(pool)).isPresent()) {
             return TransactionConnections.DEFAULT_ISOLATION;
         }
         Comparison found = compare(pool);
         if (!found.isSame()) {
             throw new SQLFeatureNotSupportedException(
-                    "The data source of XaDatabase.joining(\"" + database.name() + "\") leads to " + found.place()
+                    "The data source of XaDatabase.joining(\"" + database + "\") leads to " + found.place()
                             + ", but another database is declared under that name. Correct the declaration. If the"
                             + " data source routes, declare each target, and route between their joining sources",
                     CommitBlocker.NOT_SUPPORTED);
         }
         if (found.missing().isPresent()) {
             throw new SQLFeatureNotSupportedException(
-                    "The pool of XaDatabase.joining(\"" + database.name() + "\") sets "
+                    "The pool of XaDatabase.joining(\"" + database + "\") sets "
                             + found.missing().get() + ", which the connections of"
-                            + " two-phase commit would miss. Set coordkit.two-phase.databases." + database.name()
+                            + " two-phase commit would miss. Set coordkit.two-phase.databases." + database
                             + ".jdbc-url to app: and the pool's name",
                     CommitBlocker.NOT_SUPPORTED);
         }
