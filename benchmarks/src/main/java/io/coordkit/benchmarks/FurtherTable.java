@@ -25,6 +25,11 @@ final class FurtherTable {
                     TCC + ", that option and no auto-commit",
                     DEFAULT_POOL,
                     twice((network, warmUp) -> LocalTccTable.withLocalSessionState(false, network, warmUp), 10)),
+            new Row(
+                    "Chain",
+                    "A call chain over gRPC on MySQL, 4 threads",
+                    "a root that calls all three services",
+                    twice(ChainTable::besideFlat, 30)),
             new Row("OwnLocks", "MySQL, 8 threads with their own locks", "ShedLock", twice(SqlTable::ownLocks, 5)),
             new Row("BusyLock", "MySQL, 8 clients that compete for one lock", "ShedLock", twice(SqlTable::busyLock, 3)),
             new Row(

@@ -46,6 +46,15 @@ public interface Tcc extends TxnService {
         TccCall awaitPhase2(Duration maxWait);
 
         /**
+         * Allows this transaction inside a try, or inside a saga's action that can be compensated. It then commits on its
+         * own, and stays committed if that step is undone. Without this call, {@code run} throws an
+         * {@link IllegalStateException} there. To share the caller's outcome, use {@code StepContext.callChild}.
+         */
+        default TccCall independent() {
+            return this;
+        }
+
+        /**
          * Runs {@code body}, which enlists the branches. Then calls the try of all branches in parallel, and decides.
          *
          * <p>This method returns when every branch has answered its first confirm or cancel, so the caller sees their

@@ -58,6 +58,15 @@ public interface TwoPhase extends TxnService {
         TwoPhaseCall awaitPhase2(Duration maxWait);
 
         /**
+         * Allows this transaction inside a try, or inside a saga's action that can be compensated. It then commits on its
+         * own, and stays committed if that step is undone. Without this call, {@code run} throws an
+         * {@link IllegalStateException} there. To share the caller's outcome, use {@code StepContext.callChild}.
+         */
+        default TwoPhaseCall independent() {
+            return this;
+        }
+
+        /**
          * Makes the transaction commit in three phases. When all branches have voted yes, the coordinator tells them so
          * (pre-commit). It decides when all branches have acknowledged the pre-commit. This needs remote participants
          * that are set up for three phases.

@@ -11,12 +11,16 @@ public final class CancellableStages {
     /** The same as {@code thenApply}, but cancelling the result also cancels {@code source}. */
     public static <T, U> CompletableFuture<U> map(CompletionStage<T> source, Function<? super T, ? extends U> mapper) {
         CompletableFuture<T> cancellable = source.toCompletableFuture();
-        CompletableFuture<U> mapped = cancellable.thenApply(mapper);
-        var _ = mapped.whenComplete((value, failure) -> {
-            if (mapped.isCancelled()) {
-                cancellable.cancel(false);
+        return passingOn(cancellable.thenApply(mapper), cancellable);
+    }
+
+    /** Returns {@code derived}, whose cancellation now also cancels {@code source}. */
+    public static <U> CompletableFuture<U> passingOn(CompletableFuture<U> derived, CompletableFuture<?> source) {
+        var _ = derived.whenComplete((value, failure) -> {
+            if (derived.isCancelled()) {
+                source.cancel(false);
             }
         });
-        return mapped;
+        return derived;
     }
 }

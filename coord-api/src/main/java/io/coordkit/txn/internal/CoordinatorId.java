@@ -16,6 +16,7 @@ import java.util.regex.Pattern;
 public record CoordinatorId(String name, long start, String mark) {
     private static final int DECIMAL = 10;
     private static final int MARK_LENGTH = 4;
+    private static final String OF_CHILD = "child";
     private static final Pattern TEXT = Pattern.compile("(.*)/([0-9a-z]+)(?:#([0-9a-z]+))?");
 
     /** Reads the text {@code name/start} or {@code name/start#mark}. Returns empty if the text has another form. */
@@ -44,6 +45,21 @@ public record CoordinatorId(String name, long start, String mark) {
     /** The same coordinator with that mark; empty for none. */
     public CoordinatorId withMark(String newMark) {
         return new CoordinatorId(name, start, newMark);
+    }
+
+    /**
+     * Returns this coordinator as the child in a call chain gets it. No log has that mark, so no log of any release
+     * answers for the child, which it would not find among its branches.
+     */
+    public CoordinatorId forChild() {
+        return withMark(mark + OF_CHILD);
+    }
+
+    /** Reverses {@link #forChild}; empty for any other coordinator. */
+    public Optional<CoordinatorId> ofParent() {
+        return mark.endsWith(OF_CHILD)
+                ? Optional.of(withMark(mark.substring(0, mark.length() - OF_CHILD.length())))
+                : Optional.empty();
     }
 
     /** The text that {@link #parse(String, int)} reads, with the start's number in that radix. */

@@ -64,6 +64,15 @@ public record OpenBranch(BranchDetails row, BranchAdmin admin) {
 
     /** Whether the participant has confirmed or cancelled the branch meanwhile, or an operator has resolved it. */
     public boolean hasEnded() {
+        return hasEndedHere() && row.call().isEmpty();
+    }
+
+    /** Whether the branch has ended at its participant, which still calls a child in a call chain. */
+    public boolean awaitsChildren() {
+        return hasEndedHere() && row.call().isPresent();
+    }
+
+    private boolean hasEndedHere() {
         return row.state().equals("confirmed") || row.state().equals("cancelled");
     }
 

@@ -53,7 +53,10 @@ public final class ServerFailures {
      */
     public static String forCaller(String who, Throwable failure) {
         String cause = ofDatabase(failure).orElseGet(() -> rootName(failure));
-        return "The " + who + " failed with " + cause + LOGGED;
+        String child = Causes.first(ChildFailedException.class, failure)
+                .map(waiting -> ". It waits for its child '" + waiting.child() + "'")
+                .orElse("");
+        return "The " + who + " failed with " + cause + LOGGED + child;
     }
 
     /**

@@ -38,6 +38,11 @@ record TccInView(Tcc tcc) implements Tcc {
         }
 
         @Override
+        public TccCall independent() {
+            return new Call(call.independent());
+        }
+
+        @Override
         public <T> Outcome<T> run(TccBody<T> body) throws InterruptedException {
             return call.run(OpenInView.around(body));
         }

@@ -4,6 +4,7 @@ import static io.coordkit.product.fixtures.Bookshop.MAX_WAIT;
 import static io.coordkit.product.fixtures.Bookshop.PACKER;
 import static io.coordkit.product.fixtures.Bookshop.STOCK;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitSetup;
@@ -16,6 +17,8 @@ import io.coordkit.saga.SagaStep;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
+import io.coordkit.txn.Tcc;
+import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.saga.GuardedSagaParticipant;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.InquiryReply;
@@ -33,12 +36,15 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.stream.Stream;
+import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A transaction or saga that begins inside a step gets one warning, but only if an abort can undo that step. */
+/** A transaction that begins inside a step is rejected, and a saga gets one warning, but only if an abort can undo that step. */
 class BegunInsideStepTest {
     private static final ParticipantType<String, String> CARRIER =
             ParticipantType.of("carrier", Codec.text(), Codec.text());
@@ -50,6 +56,7 @@ class BegunInsideStepTest {
     private final Bookshop books = new Bookshop(Database.H2);
     private final LoggedLines log = new LoggedLines();
     private final Set<String> places = ConcurrentHashMap.newKeySet();
+    private final List<String> rejections = new CopyOnWriteArrayList<>();
     private final CoordkitSetup setup =
             Coordkit.on(shop.pool).name("shop").xaDatabase("books", xa()).saga(INNER);
 
@@ -84,44 +91,54 @@ class BegunInsideStepTest {
     /** Begins each kind of work twice. */
     private String beginAll(String place) {
         Coordkit kit = setup.kit();
-        try {
-            for (int i = 0; i < 2; i++) {
-                kit.tcc()
-                        .begin("tcc-" + UUID.randomUUID())
-                        .timeout(MAX_WAIT)
-                        .run(tx -> place)
-                        .orElseThrow();
-                kit.twoPhase()
-                        .begin("xa-" + UUID.randomUUID())
-                        .timeout(MAX_WAIT)
-                        .run(tx -> place)
-                        .orElseThrow();
-                kit.sagas().start(INNER, "saga-" + UUID.randomUUID(), place);
+        for (int i = 0; i < 2; i++) {
+            for (boolean isIndependent : List.of(false, true)) {
+                Tcc.TccCall tcc = kit.tcc().begin("tcc-" + UUID.randomUUID()).timeout(MAX_WAIT);
+                TwoPhase.TwoPhaseCall xa =
+                        kit.twoPhase().begin("xa-" + UUID.randomUUID()).timeout(MAX_WAIT);
+                noteRejection(
+                        isIndependent,
+                        () -> (isIndependent ? tcc.independent() : tcc)
+                                .run(tx -> place)
+                                .orElseThrow());
+                noteRejection(
+                        isIndependent,
+                        () -> (isIndependent ? xa.independent() : xa)
+                                .run(tx -> place)
+                                .orElseThrow());
             }
-        } catch (InterruptedException e) {
-            throw new IllegalStateException(e);
+            kit.sagas().start(INNER, "saga-" + UUID.randomUUID(), place);
         }
         places.add(place);
         return place;
     }
 
-    /** A saga gets no warning in the steps whose transaction it joins. */
-    private void assertWarnings(String independent, String... joined) {
-        assertThat(kindsIn(independent)).containsExactlyInAnyOrder("Transaction 'tcc", "Transaction 'xa", "Saga 'saga");
-        for (String step : joined) {
-            assertThat(kindsIn(step)).as(step).containsExactlyInAnyOrder("Transaction 'tcc", "Transaction 'xa");
+    private void noteRejection(boolean isIndependent, ThrowingCallable run) {
+        Throwable rejection = catchThrowable(run);
+        if (rejection != null) {
+            rejections.add(isIndependent ? "independent" : String.valueOf(rejection.getMessage()));
         }
-        assertThat(log.with("begins inside")).hasSize(3 + 2 * joined.length);
     }
 
-    private List<String> kindsIn(String step) {
-        return log.with("begins inside " + step).stream()
-                .map(line -> line.substring(0, line.indexOf('-')))
-                .toList();
+    /** A saga gets no warning in the steps whose transaction it joins. */
+    private void assertRejectedIn(int runs, String warned, String... joined) {
+        assertThat(log.with("begins inside " + warned))
+                .singleElement()
+                .asString()
+                .startsWith("Saga 'saga");
+        for (String step : Stream.concat(Stream.of(warned), Stream.of(joined)).toList()) {
+            assertThat(rejections)
+                    .filteredOn(text -> text.contains("begins inside " + step))
+                    .map(text -> text.substring(0, text.indexOf('-')))
+                    .containsOnly("transaction 'tcc", "transaction 'xa");
+        }
+        assertThat(rejections).hasSize(4 * runs).allMatch(text -> text.contains("step.callChild"));
+        assertThat(log.with("Saga 'saga").stream().filter(line -> line.contains("begins inside")))
+                .hasSize(1);
     }
 
     @Test
-    void tries_warnOnce_butConfirmsCancelsAndDeliveriesDoNot() throws Exception {
+    void tries_reject_butConfirmsCancelsAndDeliveriesDoNot() throws Exception {
         setup.participant(
                         STOCK,
                         TccSteps.of(
@@ -147,11 +164,11 @@ class BegunInsideStepTest {
         }
 
         assertThat(places).contains("confirm", "cancel", "external confirm", "delivery");
-        assertWarnings("the try of participant 'carrier'", "the try of participant 'stock'");
+        assertRejectedIn(3, "the try of participant 'carrier'", "the try of participant 'stock'");
     }
 
     @Test
-    void actions_warnOnce_unlessTheSagaCanOnlyGoForward() throws Exception {
+    void actions_reject_unlessTheSagaCanOnlyGoForward() throws Exception {
         Saga<String> saga = Saga.named("order", 1, Codec.text())
                 .step(SagaStep.<String>local("local", (step, in) -> beginAll("local"), (step, in) -> {}))
                 .step(SagaStep.<String>outside("external", KEYS, (step, in) -> beginAll("external"), (step, in) -> {}))
@@ -170,11 +187,12 @@ class BegunInsideStepTest {
         }
 
         assertThat(places).contains("pivot", "last");
-        assertWarnings("the action of step 'external'", "the action of step 'local'", "the action of step 'remote'");
+        assertRejectedIn(
+                3, "the action of step 'external'", "the action of step 'local'", "the action of step 'remote'");
     }
 
     @Test
-    void workOfAnXaParticipant_warnsOnce() throws Exception {
+    void workOfAnXaParticipant_rejects() throws Exception {
         TxnOrigin origin = new TxnOrigin("caller", "first/1", 1, Instant.now().plus(MAX_WAIT));
         try (Coordkit kit = setup.open();
                 XaParticipant<String> stock = XaParticipant.on(
@@ -191,6 +209,6 @@ class BegunInsideStepTest {
             kit.awaitIdle(MAX_WAIT);
         }
 
-        assertWarnings("the try of participant 'stock'");
+        assertRejectedIn(1, "the try of participant 'stock'");
     }
 }

@@ -18,6 +18,7 @@ import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
 import io.coordkit.txn.coordinator.internal.DecisionWriter;
 import io.coordkit.txn.coordinator.internal.PrepareOrder;
 import io.coordkit.txn.coordinator.internal.TxnTerms;
+import io.coordkit.txn.core.internal.participant.UndoableStep;
 import io.coordkit.txn.internal.TxnNames;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnProposal;
@@ -34,6 +35,7 @@ final class TwoPhaseRun implements TwoPhaseCall, Branches.Opener {
     private final TransactionOpener opener;
     private final CoordinatorEngine coordinator;
     private TxnTerms terms;
+    private boolean isIndependent;
 
     TwoPhaseRun(String gid, TransactionOpener opener) {
         this.gid = TxnNames.gid(gid);
@@ -51,6 +53,12 @@ final class TwoPhaseRun implements TwoPhaseCall, Branches.Opener {
     @Override
     public TwoPhaseCall awaitPhase2(Duration maxWait) {
         terms = terms.withPhase2Timeout(maxWait);
+        return this;
+    }
+
+    @Override
+    public TwoPhaseCall independent() {
+        isIndependent = true;
         return this;
     }
 
@@ -125,7 +133,9 @@ final class TwoPhaseRun implements TwoPhaseCall, Branches.Opener {
             TwoPhaseBody<T> body, @Nullable DecisionWriter<T> withWork, @Nullable Callable<T> stored)
             throws InterruptedException {
         requireNoWritingCaller();
-        coordinator.warnIfInsideStep(gid);
+        if (!isIndependent) {
+            UndoableStep.requireOutside(gid);
+        }
         OpenTransaction open = opener.open(gid, terms);
         JoinedBody.OfRun joined = new JoinedBody.OfRun(open.tx());
         End end = End.ROLLED_BACK;

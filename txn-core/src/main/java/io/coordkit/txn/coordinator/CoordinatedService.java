@@ -72,7 +72,7 @@ public abstract class CoordinatedService implements TxnService {
     }
 
     @Override
-    public final InquiryEndpoint inquiries() {
+    public InquiryEndpoint inquiries() {
         return coordinator.inquiries();
     }
 

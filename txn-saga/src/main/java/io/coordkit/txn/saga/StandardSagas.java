@@ -53,7 +53,7 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     }
 
     private SagaRun startAlone(RegisteredDefinition<?> registered, SagaRow row, Object input) {
-        insideSteps.began("Saga", row.id());
+        insideSteps.began(row.id());
         StepPool pool = registered.pools().get(0);
         if (!pool.tryEnter(false)) {
             SagaRun waiting = handle(row, input, engine.store.insert(row), null);

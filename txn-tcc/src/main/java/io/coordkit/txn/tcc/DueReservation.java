@@ -4,13 +4,15 @@ import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TxnOrigin;
+import java.util.Optional;
 
 /**
  * A reservation whose outcome must be asked for. Immutable.
  *
  * @param sentName the coordinator's name for the participant; empty if it is unknown
+ * @param end the confirm or cancel that has committed, if the branch only waits for its children
  */
-record DueReservation(Reservation reservation, String sentName) {
+record DueReservation(Reservation reservation, String sentName, Optional<Operation> end) {
     /** Never has the participant's own name. The log may know another one, and would cancel a committed branch. */
     Inquiry inquiry() {
         return new Inquiry(reservation.gid(), reservation.branch(), reservation.origin())

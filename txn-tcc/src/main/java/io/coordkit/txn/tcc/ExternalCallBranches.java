@@ -27,6 +27,7 @@ import io.coordkit.txn.tcc.internal.table.StepCodecs;
 import io.coordkit.txn.tcc.internal.table.TccGuardColumns;
 import io.coordkit.txn.tcc.internal.table.TccGuardTable;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
@@ -54,7 +55,8 @@ final class ExternalCallBranches implements ParticipantBranches {
         reservations = new ReservationTable(layout, runtime.name());
         rows = new RowTransactions(database, reservations.turns());
         retries = new ConfirmCancelCrashCounts(runtime, rows, layout, found.closes());
-        admin = new SqlBranchAdmin(rows, layout, OutsideSteps.class, runtime.name(), codecs.settledResults());
+        admin = new SqlBranchAdmin(
+                rows, layout, OutsideSteps.class, runtime.name(), codecs.settledResults(), Optional.empty());
         ExternalCallGuard guard = new ExternalCallGuard(
                 new TccGuardTable(layout, runtime.name(), runtime.ttl(), runtime.retention()),
                 new ExternalCallTable(layout, runtime.name()),

@@ -11,10 +11,10 @@ import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.core.internal.participant.GuardedCalls;
 import io.coordkit.txn.core.internal.participant.ParticipantEntry;
 import io.coordkit.txn.spi.BranchCall;
-import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
 import io.coordkit.txn.tcc.internal.admin.SqlBranchAdmin;
+import io.coordkit.txn.tcc.internal.table.ChildTable;
 import io.coordkit.txn.tcc.internal.table.NotesTable;
 import io.coordkit.txn.tcc.internal.table.OtherBranchException;
 import io.coordkit.txn.tcc.internal.table.RowTransactions;
@@ -24,6 +24,7 @@ import io.coordkit.txn.tcc.internal.table.TccGuardTable;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Runs each call in one local transaction with its {@link TccGuard}, and retries it after a deadlock. Thread-safe. */
@@ -40,24 +41,42 @@ final class GuardedBranches implements ParticipantBranches {
     private final ConfirmCancelCrashCounts retries;
     private final BranchAdmin admin;
     private final NotesTable notes;
+    private final ChildEnds childEnds;
 
-    private GuardedBranches(
-            ParticipantRuntime runtime, UserCodeRunner runner, TccGuard<?, ?> guard, ParticipantTables found) {
+    private <Q, R> GuardedBranches(
+            ParticipantRuntime runtime,
+            UserCodeRunner runner,
+            Tables tables,
+            TccSteps<Q, R> steps,
+            StepCodecs<Q, R> codecs) {
+        ParticipantTables found = tables.guard();
         TccGuardColumns layout = found.layout();
         this.name = runtime.name();
         this.entry = runtime.entry();
         this.hook = runtime.client().hook();
         this.runner = runner;
         this.plain = runner.withoutFramework();
-        this.guard = guard;
+
         this.reservations = new ReservationTable(layout, runtime.name());
         this.calls = new GuardedCalls(reservations.turns());
         RowTransactions rows = new RowTransactions(runner.executor(), reservations.turns());
         this.retries = new ConfirmCancelCrashCounts(runtime, rows, layout, found.closes());
-        this.admin = new SqlBranchAdmin(rows, layout, GuardedParticipant.class, runtime.name(), guard.settledResults());
+        this.admin = new SqlBranchAdmin(
+                rows, layout, GuardedParticipant.class, name, codecs.settledResults(), Optional.of(tables.children()));
         this.notes = new NotesTable(layout);
+        Children children = Children.open(runtime, rows, notes, tables.children());
+        this.childEnds = children.ends();
+        this.guard = new TccGuard<>(
+                entry,
+                new TccGuardTable(layout, name, runtime.ttl(), runtime.retention()),
+                steps,
+                codecs,
+                runtime.homes().keySet(),
+                children);
         this.sweeper = ReservationSweeper.of(runtime, runner.executor(), reservations, this);
     }
+
+    private record Tables(ParticipantTables guard, ChildTable children) {}
 
     static <Q, R> ParticipantBranches open(ParticipantRuntime runtime, TccSteps<Q, R> steps, StepCodecs<Q, R> codecs) {
         ApplicationFramework framework = steps instanceof ApplicationFramework.Source given
@@ -65,23 +84,20 @@ final class GuardedBranches implements ParticipantBranches {
                 : ApplicationFramework.onClassPath();
         Class<?> methods = steps instanceof TccListSteps ? TccListSteps.class : TccSteps.class;
         framework.requireSynchronous("Participant '" + runtime.name() + "'", steps, methods);
-        ParticipantTables found = runtime.client().start(runtime.schema(), (session, tables) -> {
+        Tables found = runtime.client().start(runtime.schema(), (session, tables) -> {
             TableState table = tables.open(session, TccGuardTable.NAME, GuardedParticipant.class);
             session.dialect().lockWait(session).ifPresent(wait -> GuardedCalls.warnIfLong(wait, runtime.client()));
-            return new ParticipantTables(
-                    TccGuardColumns.checked(session.dialect(), table, runtime.name(), codecs.hasResults()),
-                    ClosedProcesses.open(session, tables, table));
+            return new Tables(
+                    new ParticipantTables(
+                            TccGuardColumns.checked(session.dialect(), table, runtime.name(), codecs.hasResults()),
+                            ClosedProcesses.open(session, tables, table)),
+                    new ChildTable(
+                            tables.beside(table.table()).open(session, ChildTable.NAME, GuardedParticipant.class)));
         });
         UserCodeRunner runner = new UserCodeRunner(runtime.client(), framework);
         runner.requireUsable();
         runner.reserve();
-        TccGuardTable table = new TccGuardTable(found.layout(), runtime.name(), runtime.ttl(), runtime.retention());
-        GuardedBranches branches = new GuardedBranches(
-                runtime,
-                runner,
-                new TccGuard<>(
-                        runtime.entry(), table, steps, codecs, runtime.homes().keySet()),
-                found);
+        GuardedBranches branches = new GuardedBranches(runtime, runner, found, steps, codecs);
         if (steps instanceof TccListSteps) {
             runtime.entry()
                     .groupConfirms(new ListConfirms(
@@ -90,7 +106,7 @@ final class GuardedBranches implements ParticipantBranches {
                             branches.guard,
                             branches.calls,
                             branches.reservations.turns(),
-                            found.layout()));
+                            found.guard().layout()));
         }
         branches.sweeper.start();
         return branches;
@@ -119,15 +135,18 @@ final class GuardedBranches implements ParticipantBranches {
         sweeper.rowAdded();
         return calls.run(call, call.gid(), call.branch(), () -> {
             try {
-                return plain.run(call.gid(), local -> guard.endsWithoutLogic(local, call))
-                        ? Optional.of(TryReply.of(new BranchReply.Done()))
-                        : Optional.empty();
+                return plain.run(call.gid(), local -> guard.endWithoutLogic(local, call));
             } catch (RefusedException e) {
                 return Optional.of(TryReply.of(e.toReply()));
             } catch (OtherBranchException e) {
                 return Optional.of(answerToOther(call, e));
             }
         });
+    }
+
+    @Override
+    public CompletableFuture<TryReply> withChildren(BranchCall call, CompletableFuture<TryReply> own) {
+        return childEnds.after(call, own);
     }
 
     private TryReply carryOut(BranchCall call, @Nullable MultiHold holds) throws SQLException {
@@ -153,9 +172,11 @@ final class GuardedBranches implements ParticipantBranches {
 
     private TryReply inHook(BranchCall call, Statements.Call<TryReply> transaction) throws SQLException {
         // If the hook has kept the try from running, it would also keep the cancel from ever ending.
-        if (call.operation() == Operation.CANCEL
-                && plain.run(call.gid(), local -> guard.endsWithoutLogic(local, call))) {
-            return TryReply.of(new BranchReply.Done());
+        if (call.operation() == Operation.CANCEL) {
+            Optional<TryReply> ended = plain.run(call.gid(), local -> guard.endWithoutLogic(local, call));
+            if (ended.isPresent()) {
+                return ended.get();
+            }
         }
         return hook.run(
                 name,
@@ -174,6 +195,7 @@ final class GuardedBranches implements ParticipantBranches {
     @Override
     public void close() {
         sweeper.stop();
+        childEnds.close();
         retries.close();
         runner.release();
     }

@@ -231,6 +231,7 @@ public final class GuardedParticipantBuilder<P> {
                 name,
                 client,
                 context.service().stores,
+                CallChains.of(context),
                 schema,
                 ttl,
                 retention,
@@ -238,6 +239,7 @@ public final class GuardedParticipantBuilder<P> {
                 entry,
                 new LockedCalls(entry, locks, locksEnds),
                 scheduler);
+        runtime.chains().host(name);
         ParticipantBranches branches;
         try {
             branches = opener.open(runtime);

@@ -41,6 +41,11 @@ final class LockedCalls {
     /** Call this on the caller's thread. */
     CompletableFuture<TryReply> submit(
             ParticipantBranches branches, BranchCall call, Function<BranchCall, QueuedCall> queued) {
+        return branches.withChildren(call, underLocks(branches, call, queued));
+    }
+
+    private CompletableFuture<TryReply> underLocks(
+            ParticipantBranches branches, BranchCall call, Function<BranchCall, QueuedCall> queued) {
         ParticipantEntry.Arrival arrival = entry.receive(call);
         Function<@Nullable MultiHold, CompletableFuture<TryReply>> step = holds -> arrival.submit(
                 queued.apply(call), () -> branches.answer(call, holds), () -> branches.isOvertaken(call));

@@ -6,6 +6,7 @@ import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.TryReply;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
 
 /** Carries out the calls to one participant, and knows its open reservations. Thread-safe. */
@@ -23,6 +24,11 @@ interface ParticipantBranches extends AutoCloseable {
     /** As {@link #answer}, for a confirm or cancel that needs no business logic. Empty if it needs that. */
     default Optional<TryReply> endWithoutLogic(BranchCall call) {
         return Optional.empty();
+    }
+
+    /** Passes a confirm or cancel on to the children of its branch, once the participant has its own answer. */
+    default CompletableFuture<TryReply> withChildren(BranchCall call, CompletableFuture<TryReply> own) {
+        return own;
     }
 
     /**

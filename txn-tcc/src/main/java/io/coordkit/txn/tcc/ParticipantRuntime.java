@@ -19,6 +19,7 @@ record ParticipantRuntime(
         String name,
         SqlClient client,
         Stores stores,
+        CallChains chains,
         Optional<String> schema,
         Duration ttl,
         Duration retention,

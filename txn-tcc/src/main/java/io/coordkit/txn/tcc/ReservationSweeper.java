@@ -19,13 +19,15 @@ import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.InquiryReply;
 import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.spi.TryReply;
 import io.coordkit.txn.spi.TxnProposal;
 import java.time.Duration;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
-import java.util.function.Consumer;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.BiConsumer;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -34,7 +36,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Finds reservations that were neither confirmed nor cancelled within their TTL, and asks their logs for the outcome.
- * Then confirms or cancels them as the log says.
+ * Then confirms or cancels them as the log says. It also repeats the ends that children have not acknowledged.
  *
  * <p>A reservation never ends only because its TTL is over. If the log does not answer, the reservation stays, and the
  * outcome query is retried after longer and longer waits. The longest wait is the TTL, but at least 1 s and at most 10
@@ -64,7 +66,7 @@ final class ReservationSweeper {
     /** Apart from the sweeps, because a purge may take long. */
     private final BackgroundLoop purges;
 
-    private final Consumer<BranchCall> end;
+    private final BiConsumer<DueReservation, BranchCall> end;
     private final Duration pause;
     private final Backoff backoff;
     private final Purge purge;
@@ -82,7 +84,7 @@ final class ReservationSweeper {
             SharedPoll poll,
             Map<String, InquiryEndpoint> homes,
             Threads threads,
-            Consumer<BranchCall> end,
+            BiConsumer<DueReservation, BranchCall> end,
             Duration ttl,
             Duration retention,
             LongSupplier nanoTime) {
@@ -119,7 +121,13 @@ final class ReservationSweeper {
                 runtime.stores().pollOf(runtime.client().source(), table.name()),
                 NonBlockingInquiries.of(runtime.homes(), runtime.scheduler()),
                 runtime.client().threads(),
-                call -> end(runtime.calls(), branches, call, traces),
+                (due, call) -> report(
+                        call,
+                        due.end().isPresent()
+                                ? branches.withChildren(
+                                        call, CompletableFuture.completedFuture(ChildEnds.CHILDREN_FOLLOW))
+                                : runtime.calls().submit(branches, call, QueuedCall::afterInquiry),
+                        traces),
                 runtime.ttl(),
                 // The retention counts from the deadline, and a branch may end that much earlier.
                 runtime.retention().plus(TxnProposal.MAX_TIMEOUT),
@@ -144,9 +152,9 @@ final class ReservationSweeper {
         purges.stop();
     }
 
-    /** Confirms or cancels a reservation, as its log has decided. If this fails, the log is asked again later. */
-    private static void end(LockedCalls calls, ParticipantBranches branches, BranchCall call, StackTraces traces) {
-        var _ = calls.submit(branches, call, QueuedCall::afterInquiry).whenComplete((answer, failure) -> {
+    /** If the confirm or cancel fails, the row becomes due again. */
+    private static void report(BranchCall call, CompletableFuture<TryReply> ending, StackTraces traces) {
+        var _ = ending.whenComplete((answer, failure) -> {
             if (failure != null) {
                 logger.warn(
                         "{} after an inquiry failed. The log is asked again later. Cause: {}",
@@ -224,6 +232,10 @@ final class ReservationSweeper {
         if (!postpone(reservation, delay)) {
             return;
         }
+        if (due.end().isPresent()) {
+            end.accept(due, due.ending(due.end().get(), 0, ""));
+            return;
+        }
         InquiryEndpoint home = NamedLogs.find(homes, reservation.origin()).orElse(null);
         if (home == null) {
             logger.error(
@@ -278,6 +290,6 @@ final class ReservationSweeper {
                 reservation.branch(),
                 attempt,
                 reply);
-        end.accept(call);
+        end.accept(due, call);
     }
 }

@@ -11,6 +11,7 @@ import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.TxnOrigin;
 import io.coordkit.txn.tcc.internal.table.BranchAdvice;
 import io.coordkit.txn.tcc.internal.table.BranchKey;
+import io.coordkit.txn.tcc.internal.table.BranchNotes;
 import io.coordkit.txn.tcc.internal.table.TccGuardColumns;
 import io.coordkit.txn.tcc.internal.table.TccGuardRow;
 import io.coordkit.txn.tcc.internal.table.TccGuardTable;
@@ -26,6 +27,11 @@ import java.util.function.Predicate;
 final class ReservationTable {
     private static final String OPEN =
             "participant = ? AND state IN (" + TccGuardRow.State.TRIED.code + ", " + TccGuardRow.OPEN_WITH_NOTES + ")";
+
+    /** Includes the ended branches that wait for their children. */
+    private static final String UNFINISHED =
+            "participant = ? AND (state IN (" + TccGuardRow.State.TRIED.code + ", " + TccGuardRow.OPEN_WITH_NOTES
+                    + ") OR (state <= " + TccGuardRow.DOUBT + " AND " + BranchNotes.HAS_CHILDREN + "))";
 
     private final TccGuardColumns layout;
     private final QualifiedTable table;
@@ -45,7 +51,11 @@ final class ReservationTable {
         this.now = dialect.nowMillis();
         this.turns = new BranchTurns(dialect);
         this.ended = new PurgeCursor(
-                table, TccGuardTable.KEY, "updated_ms", "state <> " + TccGuardRow.State.TRIED.code, participant);
+                table,
+                TccGuardTable.KEY,
+                "updated_ms",
+                "state <> " + TccGuardRow.State.TRIED.code + " AND NOT " + BranchNotes.HAS_CHILDREN,
+                participant);
     }
 
     String name() {
@@ -66,7 +76,7 @@ final class ReservationTable {
         // Only open reservations have a value in due_ms. It has an index, so the rows of ended branches are not read.
         return sql.list(
                 ReservationTable::reservation,
-                selectOpen() + " AND due_ms > 0 ORDER BY updated_ms, gid, branch LIMIT ?",
+                select(OPEN) + " AND due_ms > 0 ORDER BY updated_ms, gid, branch LIMIT ?",
                 participant,
                 limit);
     }
@@ -77,8 +87,11 @@ final class ReservationTable {
      */
     List<DueReservation> due(Statements sql, int limit) throws SQLException {
         return sql.list(
-                row -> new DueReservation(reservation(row), layout.sentName(row)),
-                selectOpen() + " AND " + firstDue() + free,
+                row -> new DueReservation(
+                        reservation(row),
+                        layout.sentName(row),
+                        layout.state(row).end()),
+                select(UNFINISHED) + " AND " + firstDue() + free,
                 participant,
                 limit);
     }
@@ -121,9 +134,9 @@ final class ReservationTable {
                 limit);
     }
 
-    private String selectOpen() {
-        return "SELECT gid, branch, participant, epoch, payload, home, coordinator, deadline_ms, inquiries, sent_name FROM "
-                + table + " WHERE " + OPEN;
+    private String select(String condition) {
+        return "SELECT gid, branch, participant, epoch, payload, home, coordinator, deadline_ms, inquiries, sent_name, state FROM "
+                + table + " WHERE " + condition;
     }
 
     /**
@@ -135,7 +148,7 @@ final class ReservationTable {
      */
     boolean postpone(Statements sql, Reservation reservation, Duration delay) throws SQLException {
         String update = "UPDATE " + table + " SET due_ms = " + now + " + ?, inquiries = inquiries + 1"
-                + TccGuardTable.ONE + " AND " + OPEN + " AND inquiries = ?";
+                + TccGuardTable.ONE + " AND " + UNFINISHED + " AND inquiries = ?";
         List<String> key = List.of(reservation.gid(), reservation.branch());
         return lock(sql, key) && sql.update(update, delay.toMillis(), key, participant, reservation.inquiries()) == 1;
     }

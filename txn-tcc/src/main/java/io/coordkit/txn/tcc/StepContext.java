@@ -2,6 +2,7 @@ package io.coordkit.txn.tcc;
 
 import io.coordkit.lock.Hold;
 import io.coordkit.lock.MultiHold;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.core.internal.participant.StepLockOptions;
 import io.coordkit.txn.spi.BranchCall;
 import java.sql.Connection;
@@ -23,7 +24,11 @@ public final class StepContext {
     private final Handle handle;
     private final @Nullable MultiHold holds;
 
-    StepContext(BranchCall call, Handle handle, @Nullable MultiHold holds) {
+    /** Null in a confirm or cancel. */
+    private final @Nullable ChildCalls children;
+
+    StepContext(BranchCall call, Handle handle, @Nullable MultiHold holds, @Nullable ChildCalls children) {
+        this.children = children;
         this.call = call;
         this.handle = handle;
         this.holds = holds;
@@ -47,6 +52,29 @@ public final class StepContext {
     /** The connection of the step's local transaction. It rejects commit and rollback. */
     public Connection connection() {
         return handle.getConnection();
+    }
+
+    /**
+     * Runs the try of a participant in another service, as a child of this try. Coordkit confirms or cancels the child
+     * together with this branch. Declare the child as for a transaction of this service, and let the child ask this
+     * service for outcomes. See {@code docs/guides/transactions.md#call-chains}.
+     *
+     * <p>This try keeps its connection and its row locks while it waits. If the call throws, this try is rolled back,
+     * even if it catches the exception.
+     *
+     * @return the child's result; null if its type has none
+     * @throws io.coordkit.txn.RefusedException if the child refuses, or if the transaction's deadline has passed
+     * @throws io.coordkit.txn.TxnException if the child does not answer. The coordinator then retries this try
+     * @throws IllegalStateException in a confirm, a cancel or the try of a child; if the child is not declared, or runs in
+     *     this service; and after 16 calls
+     */
+    public <Q, R> R callChild(ParticipantType<Q, R> child, Q request) {
+        if (children == null) {
+            throw new IllegalStateException(
+                    "Only a try can call a child. Coordkit confirms and cancels the children itself, so remove callChild from "
+                            + call);
+        }
+        return children.call(child, request);
     }
 
     /**

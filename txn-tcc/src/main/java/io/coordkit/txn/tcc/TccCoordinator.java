@@ -10,6 +10,7 @@ import io.coordkit.txn.coordinator.CoordinatorBuilder;
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
 import io.coordkit.txn.coordinator.internal.settings.BuilderSettings;
 import io.coordkit.txn.internal.SingleRuns;
+import io.coordkit.txn.spi.InquiryEndpoint;
 import java.time.Duration;
 import java.util.Deque;
 import java.util.Map;
@@ -72,9 +73,13 @@ public final class TccCoordinator extends CoordinatedService implements Tcc {
 
     private final CallerRollbacks callers;
 
-    private TccCoordinator(CoordinatorEngine coordinator) {
+    private final CallChains chains;
+
+    private TccCoordinator(CoordinatorEngine coordinator, CallChains chains) {
         super(coordinator);
         this.callers = new CallerRollbacks(coordinator);
+        this.chains = chains;
+        chains.connect(coordinator);
     }
 
     /** Returns a builder for a coordinator. */
@@ -96,14 +101,22 @@ public final class TccCoordinator extends CoordinatedService implements Tcc {
         return callers.aroundRunOnce(gid, () -> super.runOnce(gid, wait, work));
     }
 
+    @Override
+    public InquiryEndpoint inquiries() {
+        return chains.before(super.inquiries());
+    }
+
     /** Builds a TCC coordinator. {@link CoordinatorBuilder} lists the defaults. Not thread-safe. */
     public static final class Builder extends CoordinatorBuilder<Builder> {
+
+        private CallChains chains = new CallChains();
 
         private Builder() {}
 
         void configure(
                 String prefix, Settings settings, PartContext context, CoordObserver observer, Deque<Runnable> opened) {
             BuilderSettings.apply(this, prefix, settings, context, observer, opened, this::owner);
+            chains = CallChains.of(context);
         }
 
         @Override
@@ -124,7 +137,7 @@ public final class TccCoordinator extends CoordinatedService implements Tcc {
          * @throws io.coordkit.txn.TxnException if the log cannot be read
          */
         public Tcc open() {
-            return new TccCoordinator(startEngine(identity -> Map.of()));
+            return new TccCoordinator(startEngine(identity -> Map.of()), chains);
         }
     }
 }

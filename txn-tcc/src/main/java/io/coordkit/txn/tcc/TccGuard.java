@@ -7,7 +7,6 @@ import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.participant.ParticipantEntry;
-import io.coordkit.txn.core.internal.participant.SettledResults;
 import io.coordkit.txn.core.internal.participant.UndoableStep;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
@@ -72,11 +71,14 @@ import org.jspecify.annotations.Nullable;
  * operation; the epochs of Lamport's Paxos, as a fence against a replaced coordinator.
  */
 final class TccGuard<Q, R> {
+    private static final TryReply DONE = TryReply.of(new BranchReply.Done());
+
     private final ParticipantEntry entry;
     private final TccGuardTable table;
     private final TccSteps<Q, R> steps;
     private final StepCodecs<Q, R> codecs;
     private final Set<String> homes;
+    private final Children children;
     private final StepHandles handles = new StepHandles();
 
     /** @param homes the names of the logs that the participant can ask for outcomes; empty if it asks none */
@@ -85,7 +87,9 @@ final class TccGuard<Q, R> {
             TccGuardTable table,
             TccSteps<Q, R> steps,
             StepCodecs<Q, R> codecs,
-            Set<String> homes) {
+            Set<String> homes,
+            Children children) {
+        this.children = children;
         this.homes = Set.copyOf(homes);
         this.entry = entry;
         this.table = table;
@@ -95,10 +99,6 @@ final class TccGuard<Q, R> {
 
     boolean hasResults() {
         return codecs.hasResults();
-    }
-
-    SettledResults settledResults() {
-        return codecs.settledResults();
     }
 
     Q request(BranchCall call) {
@@ -112,17 +112,16 @@ final class TccGuard<Q, R> {
      * @throws RefusedException if the call is refused; the caller must roll back
      */
     TryReply carryOut(LocalTransaction local, BranchCall call, @Nullable MultiHold holds) throws SQLException {
-        Optional<Payload> result = Optional.empty();
-        switch (call.operation()) {
-            case TRY -> result = reserve(local, call, holds);
+        TryReply reply = switch (call.operation()) {
+            case TRY -> reserve(local, call, holds).map(TryReply::done).orElse(DONE);
             case CONFIRM -> confirm(local, call);
             case CANCEL -> cancel(local, call);
             case CAN_COMMIT, PRE_COMMIT -> throw notThreePhase(call);
-        }
+        };
         if (holds != null) {
             local.last(holds::check);
         }
-        return result.map(TryReply::done).orElseGet(() -> TryReply.of(new BranchReply.Done()));
+        return reply;
     }
 
     static RefusedException notThreePhase(BranchCall call) {
@@ -130,9 +129,17 @@ final class TccGuard<Q, R> {
                 Code.UNSUPPORTED, call + " came to a participant that does not support three-phase commits");
     }
 
-    /** Refuses a try whose log the participant cannot ask, unless it asks none. */
+    /** Refuses a try whose log the participant cannot ask. One that asks none refuses only the tries of parents. */
     static void requireHome(Set<String> homes, BranchCall call) {
         String home = call.origin().home();
+        if (!homes.contains(home) && ChildId.isOfChild(call.origin())) {
+            throw new RefusedException(
+                    Code.UNSUPPORTED,
+                    call + " comes from a try in service '" + home
+                            + "', which this participant cannot ask for the outcome. Add asks(\"" + home
+                            + "\", url, access) to the participant, or set coordkit.participants.logs." + home
+                            + ".url");
+        }
         if (!homes.isEmpty() && !homes.contains(home)) {
             throw new RefusedException(
                     Code.UNSUPPORTED,
@@ -164,16 +171,13 @@ final class TccGuard<Q, R> {
 
     private Optional<Payload> runTry(LocalTransaction local, BranchCall call, @Nullable MultiHold holds)
             throws SQLException {
-        Optional<R> returned = entry.refusingForbidden(
-                call,
-                () -> lend(
-                        local,
+        ChildCalls calls = new ChildCalls(children, local, call);
+        Business<R> logic = lent -> UndoableStep.runTry(
                         call,
-                        lent -> UndoableStep.runTry(
-                                        call,
-                                        () -> Optional.ofNullable(
-                                                steps.onTry(new StepContext(call, lent, holds), codecs.request(call))))
-                                .orElse(null)));
+                        () -> Optional.ofNullable(
+                                steps.onTry(new StepContext(call, lent, holds, calls), codecs.request(call))))
+                .orElse(null);
+        Optional<R> returned = entry.refusingForbidden(call, () -> calls.around(() -> lend(local, call, logic)));
         Optional<Payload> result = codecs.write(call, returned.orElse(null));
         if (result.isPresent()) {
             table.storeResult(local, call, result.get());
@@ -194,24 +198,45 @@ final class TccGuard<Q, R> {
         return stored.bytes();
     }
 
-    private void confirm(LocalTransaction local, BranchCall call) throws SQLException {
-        end(local, call, TccGuardRow.State.CONFIRMED, () -> confirmAfterReading(local, call), steps::onConfirm);
+    private TryReply confirm(LocalTransaction local, BranchCall call) throws SQLException {
+        return end(local, call, () -> table.findToConfirm(local.sql(), call), steps::onConfirm);
     }
 
-    /** @param afterReading decides the unusual cases, and returns whether the business logic must run */
-    private void end(
+    /** @param read reads the row in the unusual cases; empty if it was deleted */
+    private TryReply end(
             LocalTransaction local,
             BranchCall call,
-            TccGuardRow.State state,
-            Statements.Call<Boolean> afterReading,
+            Statements.Call<Optional<TccGuardRow>> read,
             TccSteps.End<Q, R> step)
             throws SQLException {
-        Optional<TccGuardTable.Result> usual = table.endTried(local.sql(), call, state, hasResults());
+        Optional<TccGuardTable.Result> usual =
+                table.endTried(local.sql(), call, TccGuardRow.State.after(call.operation()), hasResults());
         if (usual.isPresent()) {
             mustNotRefuse(local, call, step, usable(usual.get()));
-        } else if (afterReading.run()) {
+            return DONE;
+        }
+        TccGuardRow row = read.run().orElse(null); // the try may have committed after the update found no row
+        if (row == null) {
+            return DONE;
+        }
+        TryReply reply = endRow(local, call, row);
+        if (row.state() == TccGuardRow.State.TRIED) {
             mustNotRefuse(local, call, step, storedResult(local, call));
         }
+        return reply;
+    }
+
+    /** Stores the end in a row that this transaction has locked, unless the call is refused. */
+    private TryReply endRow(LocalTransaction local, BranchCall call, TccGuardRow row) throws SQLException {
+        row.admit(call);
+        TccGuardRow.State end = TccGuardRow.State.after(call.operation());
+        if (row.state() != TccGuardRow.State.TRIED && row.state() != end) {
+            throw new RefusedException(
+                    Code.WRONG_STATE,
+                    call + " found its branch " + (end == TccGuardRow.State.CONFIRMED ? "cancelled" : "confirmed"));
+        }
+        table.write(local.sql(), call, end);
+        return row.notes().hasChildren ? ChildEnds.CHILDREN_FOLLOW : DONE;
     }
 
     /**
@@ -240,56 +265,24 @@ final class TccGuard<Q, R> {
         return true;
     }
 
-    /** Returns whether the business logic must run. The try may have committed after the update found no row. */
-    private boolean confirmAfterReading(LocalTransaction local, BranchCall call) throws SQLException {
-        TccGuardRow row = table.find(local.sql(), call).orElse(null);
-        if (row == null) {
-            table.requireDeleted(local.sql(), call);
-            return false;
-        }
-        row.admit(call);
-        if (row.state() == TccGuardRow.State.CANCELLED) {
-            throw new RefusedException(Code.WRONG_STATE, call + " found its branch cancelled");
-        }
-        table.write(local.sql(), call, TccGuardRow.State.CONFIRMED);
-        return row.state() == TccGuardRow.State.TRIED;
-    }
-
     /** Inserts first, because on MySQL an update of a missing row would lock the gap, and stop other branches. */
-    private void cancel(LocalTransaction local, BranchCall call) throws SQLException {
-        if (!table.insert(local.sql(), call, TccGuardRow.State.CANCELLED)) {
-            end(local, call, TccGuardRow.State.CANCELLED, () -> cancelAfterReading(local, call), steps::onCancel);
-        }
+    private TryReply cancel(LocalTransaction local, BranchCall call) throws SQLException {
+        return table.insert(local.sql(), call, TccGuardRow.State.CANCELLED)
+                ? DONE
+                : end(local, call, () -> Optional.of(table.existing(local.sql(), call)), steps::onCancel);
     }
 
-    /**
-     * Carries out a confirm or cancel that needs no business logic. Returns false, and leaves the branch open, for any
-     * other.
-     */
-    boolean endsWithoutLogic(LocalTransaction local, BranchCall call) throws SQLException {
-        boolean isCancel = call.operation() == Operation.CANCEL;
-        if (isCancel && table.insert(local.sql(), call, TccGuardRow.State.CANCELLED)) {
-            return true;
+    /** Carries out a confirm or cancel that needs no business logic. Returns empty, and leaves the branch open, for any other. */
+    Optional<TryReply> endWithoutLogic(LocalTransaction local, BranchCall call) throws SQLException {
+        if (call.operation() == Operation.CANCEL && table.insert(local.sql(), call, TccGuardRow.State.CANCELLED)) {
+            return Optional.of(DONE);
         }
-        TccGuardRow row = table.find(local.sql(), call).orElse(null);
+        TccGuardRow row = table.findToConfirm(local.sql(), call).orElse(null);
         if (row == null) {
-            table.requireDeleted(local.sql(), call);
-            return true;
+            return Optional.of(DONE);
         }
         row.admit(call);
-        return row.state() != TccGuardRow.State.TRIED
-                && !(isCancel ? cancelAfterReading(local, call) : confirmAfterReading(local, call));
-    }
-
-    /** Returns whether the business logic must run. */
-    private boolean cancelAfterReading(LocalTransaction local, BranchCall call) throws SQLException {
-        TccGuardRow row = table.existing(local.sql(), call);
-        row.admit(call);
-        if (row.state() == TccGuardRow.State.CONFIRMED) {
-            throw new RefusedException(Code.WRONG_STATE, call + " found its branch confirmed");
-        }
-        table.write(local.sql(), call, TccGuardRow.State.CANCELLED);
-        return row.state() == TccGuardRow.State.TRIED;
+        return row.state() == TccGuardRow.State.TRIED ? Optional.empty() : Optional.of(endRow(local, call, row));
     }
 
     /**
@@ -302,7 +295,7 @@ final class TccGuard<Q, R> {
         R result = codecs.read(call, stored);
         try {
             lend(local, call, lent -> {
-                step.run(new StepContext(call, lent, null), codecs.request(call), result);
+                step.run(new StepContext(call, lent, null, null), codecs.request(call), result);
                 return result;
             });
         } catch (RefusedException e) {

@@ -11,6 +11,7 @@ import io.coordkit.txn.Tcc.TccCall;
 import io.coordkit.txn.coordinator.internal.CoordinatorEngine;
 import io.coordkit.txn.coordinator.internal.DecisionWriter;
 import io.coordkit.txn.coordinator.internal.TxnTerms;
+import io.coordkit.txn.core.internal.participant.UndoableStep;
 import io.coordkit.txn.internal.TxnNames;
 import java.time.Duration;
 import java.util.Optional;
@@ -24,6 +25,7 @@ final class TccRun implements TccCall {
     private final ThreadLocal<TccEnlistment> current;
     private final CallerRollbacks callers;
     private TxnTerms terms;
+    private boolean isIndependent;
 
     /** @param current the transaction whose body runs on the current thread */
     TccRun(String gid, CoordinatorEngine coordinator, ThreadLocal<TccEnlistment> current, CallerRollbacks callers) {
@@ -43,6 +45,12 @@ final class TccRun implements TccCall {
     @Override
     public TccCall awaitPhase2(Duration maxWait) {
         terms = terms.withPhase2Timeout(maxWait);
+        return this;
+    }
+
+    @Override
+    public TccCall independent() {
+        isIndependent = true;
         return this;
     }
 
@@ -103,7 +111,9 @@ final class TccRun implements TccCall {
             TccBody<T> body, DecisionWriter<T> writer, boolean hasWork, @Nullable Callable<T> stored)
             throws InterruptedException {
         coordinator.requireReady();
-        coordinator.warnIfInsideStep(gid);
+        if (!isIndependent) {
+            UndoableStep.requireOutside(gid);
+        }
         TccEnlistment transaction = new TccEnlistment(gid, coordinator, terms);
         T value;
         try {

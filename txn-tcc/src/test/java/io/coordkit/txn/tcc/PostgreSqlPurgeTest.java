@@ -124,7 +124,7 @@ class PostgreSqlPurgeTest {
                 new SharedPoll(System::nanoTime),
                 Map.of(),
                 client.threads(),
-                call -> {},
+                (due, call) -> {},
                 Duration.ofMinutes(1),
                 RETENTION,
                 () -> slow.addAndGet(SECOND.toNanos()));

@@ -11,11 +11,11 @@ import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TxnAdmin;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.core.internal.InquiryAnswers;
-import io.coordkit.txn.core.internal.participant.UndoableStep;
 import io.coordkit.txn.core.internal.sql.LogOfCaller;
 import io.coordkit.txn.core.internal.sql.SqlLogAccess;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.internal.TxnNames;
+import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.TxnBranch;
@@ -45,7 +45,6 @@ public final class CoordinatorEngine implements AutoCloseable {
     private final TransactionRunner transactions;
     private final Optional<LogLocator> locator;
     private final Optional<Duration> awaitPhase2;
-    private final UndoableStep.Warnings insideSteps = new UndoableStep.Warnings();
 
     /** @param awaitPhase2 the wait of all callers that choose none */
     public CoordinatorEngine(CoordinatorRuntime runtime, Optional<Duration> awaitPhase2) {
@@ -87,9 +86,14 @@ public final class CoordinatorEngine implements AutoCloseable {
         return awaitPhase2.map(defaults::withPhase2Timeout).orElse(defaults);
     }
 
-    /** Call this on the thread that begins a transaction. See {@link UndoableStep}. */
-    public void warnIfInsideStep(String gid) {
-        insideSteps.began("Transaction", gid);
+    /** Empty if no participant has that name. */
+    public Optional<BranchEndpoint> endpoint(String participant) {
+        return Optional.ofNullable(runtime.participants().get(participant));
+    }
+
+    /** How long a call waits for a participant's answer. */
+    public Duration callTimeout() {
+        return runtime.callTimeout();
     }
 
     /**

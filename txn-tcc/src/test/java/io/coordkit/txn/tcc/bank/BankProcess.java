@@ -14,14 +14,20 @@ import io.coordkit.txn.Tcc;
 import io.coordkit.txn.core.LogInquiries;
 import io.coordkit.txn.core.RetrySchedule;
 import io.coordkit.txn.core.SqlTxnLog;
+import io.coordkit.txn.spi.BranchEndpoint;
+import io.coordkit.txn.spi.InquiryEndpoint;
 import io.coordkit.txn.spi.TxnLog;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.TccCoordinator;
+import io.coordkit.txn.tcc.chains.ParentService;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.InputStreamReader;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -31,7 +37,7 @@ import org.jdbi.v3.core.JdbiException;
 
 /**
  * A process with a coordinator on a shared log, and with the participants of two or more banks. It makes transfers from
- * one bank to one or two others, and prints each outcome. On {@code rest} it stops and prints the same word; on
+ * one bank to one or two others, and prints each outcome. A third of the credits go through a broker, as the child of its try. On {@code rest} it stops and prints the same word; on
  * {@code work} it continues.
  */
 final class BankProcess {
@@ -41,6 +47,7 @@ final class BankProcess {
 
     private static final Duration SHORT_TIMEOUT = Duration.ofSeconds(2);
     private static final int CLIENTS = 4;
+    private static final ParticipantType<String, Void> BROKER = ParticipantType.of("broker", Codec.text());
     /** Saves processor time. The pause is inside the transaction, so that faults still hit open transactions. */
     private static final Duration PAUSE = Duration.ofMillis(TestSize.of(80, 0));
 
@@ -87,15 +94,45 @@ final class BankProcess {
                         .callTimeout(Duration.ofSeconds(2))
                         .maxAttempts(100_000)
                         .retry(RetrySchedule.DEFAULTS.withWaits(Duration.ofMillis(20), Duration.ofMillis(500)));
+                CompletableFuture<ParentService> broker = new CompletableFuture<>();
+                Map<String, BranchEndpoint> all = new HashMap<>();
                 for (int bank = 0; bank < banks; bank++) {
-                    builder.participant(participant(bank), bank(bank, args[4 + bank], SHORT_TIMEOUT, accounts, log));
+                    all.put(
+                            participant(bank),
+                            bank(
+                                    bank,
+                                    args[4 + bank],
+                                    SHORT_TIMEOUT,
+                                    accounts,
+                                    log,
+                                    inquiry -> broker.thenCompose(
+                                            open -> open.tcc().inquiries().ask(inquiry))));
                 }
+                broker.complete(broker(args, all, log));
+                all.forEach(builder::participant);
+                builder.participant(BROKER.name(), broker.join());
                 return new BankProcess(args[1], banks, accounts, builder.open());
             } catch (CoordException | JdbiException e) {
                 // The database is down at the moment.
                 LockSupport.parkNanos(Duration.ofMillis(200).toNanos());
             }
         }
+    }
+
+    /** Its guard is in the database of the log, and its own log in that of the first bank. A request begins with the bank. */
+    private static ParentService broker(String[] args, Map<String, BranchEndpoint> banks, TxnLog log) {
+        return ParentService.open(
+                pool(args[3], SHORT_TIMEOUT),
+                pool(args[4], SHORT_TIMEOUT),
+                args[0],
+                BROKER,
+                (step, request) -> {
+                    String[] bankAndCredit = request.split(" ", 2);
+                    return step.callChild(ParticipantType.of(bankAndCredit[0], Codec.text()), bankAndCredit[1]);
+                },
+                (_, _, _) -> {},
+                banks,
+                Map.of("default", LogInquiries.on(log)));
     }
 
     private void obey() throws IOException {
@@ -143,8 +180,11 @@ final class BankProcess {
                         raw(participant((from + 2) % banks)),
                         BankAccounts.payload("in", random.nextInt(accounts), amount - part));
             }
-            return tx.enlist(
-                    raw(participant((from + 1) % banks)), BankAccounts.payload("in", random.nextInt(accounts), part));
+            String to = participant((from + 1) % banks);
+            byte[] credit = BankAccounts.payload("in", random.nextInt(accounts), part);
+            return random.nextInt(3) == 0
+                    ? tx.enlist(BROKER, to + " " + new String(credit, StandardCharsets.US_ASCII))
+                    : tx.enlist(raw(to), credit);
         });
         System.out.println(gid + " " + outcome.getClass().getSimpleName());
     }
@@ -155,6 +195,11 @@ final class BankProcess {
 
     /** @param connectionTimeout how long to wait for a connection */
     static GuardedParticipant bank(int bank, String url, Duration connectionTimeout, int accounts, TxnLog log) {
+        return bank(bank, url, connectionTimeout, accounts, log, _ -> new CompletableFuture<>());
+    }
+
+    private static GuardedParticipant bank(
+            int bank, String url, Duration connectionTimeout, int accounts, TxnLog log, InquiryEndpoint broker) {
         HikariDataSource pool = pool(url, connectionTimeout);
         Codec<String[]> payloads = Codec.of(words -> Codec.text().write(String.join(" ", words)), BankAccounts::read);
         return GuardedParticipant.on(
@@ -163,6 +208,7 @@ final class BankProcess {
                         new BankAccounts(Jdbi.create(pool), accounts))
                 .reservationTtl(Duration.ofMillis(500))
                 .asks("default", LogInquiries.on(log))
+                .asks("middle", broker)
                 .open();
     }
 

@@ -68,6 +68,7 @@ final class BranchViews {
     static ItemDetail detail(BranchDetails branch, boolean isExternal) {
         RowCells facts = new RowCells().put("last error", branch.lastError());
         branch.keys().forEach((name, key) -> facts.put("key of " + name, key));
+        branch.children().forEach((id, child) -> facts.put("child " + id, child));
         facts.put("revision", branch.revision());
         return new ItemDetail(
                 row(branch),

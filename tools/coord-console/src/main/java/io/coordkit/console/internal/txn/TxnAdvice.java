@@ -35,7 +35,10 @@ final class TxnAdvice {
     List<Advice> all() {
         List<Advice> advice = new ArrayList<>();
         recommended().ifPresent(advice::add);
-        branches.unended().stream().map(this::openBranch).forEach(advice::add);
+        branches.unended().stream()
+                .filter(each -> each.row().filter(OpenBranch::awaitsChildren).isEmpty())
+                .map(this::openBranch)
+                .forEach(advice::add);
         List<String> offered = advice.stream().map(Advice::action).toList();
         List<String> valid = TxnViews.actions(entry);
         if (valid.contains(Advice.RETRY) && !offered.contains(Advice.RETRY) && hasRefusal(Code.WRONG_STATE)) {
@@ -70,7 +73,9 @@ final class TxnAdvice {
             return Optional.of(
                     force(Role.RECOMMENDED, WHAT_TO_DO, "Correct the data by hand, and then end this entry"));
         }
-        return Optional.of(stoppedBranch().orElseGet(() -> entry.isMarked() ? afterGivingUp() : whileRunning()));
+        return Optional.of(stoppedBranch()
+                .or(this::blockingChild)
+                .orElseGet(() -> entry.isMarked() ? afterGivingUp() : whileRunning()));
     }
 
     private Optional<Advice> stoppedBranch() {
@@ -83,6 +88,26 @@ final class TxnAdvice {
                                 Role.RECOMMENDED,
                                 WHAT_TO_DO,
                                 "Settle the branch " + open.row().id() + ", and then retry the transaction")));
+    }
+
+    private Optional<Advice> blockingChild() {
+        return branches.visibleRows().stream()
+                .filter(OpenBranch::awaitsChildren)
+                .findFirst()
+                .map(open -> at(
+                        open,
+                        Advice.of(
+                                Role.RECOMMENDED,
+                                WHAT_TO_DO,
+                                "Start or repair " + children(open)
+                                        + (entry.isMarked() ? ". Then retry the transaction" : ""))));
+    }
+
+    private static String children(OpenBranch parent) {
+        return parent.row().children().values().stream()
+                .distinct()
+                .collect(Collectors.joining(
+                        "' and '", "the child '", "' of branch " + parent.row().id()));
     }
 
     private Advice whileRunning() {
@@ -130,7 +155,8 @@ final class TxnAdvice {
         return !branches.waiting().isEmpty()
                 && branches.waiting().stream()
                         .allMatch(each -> each.row()
-                                .filter(open -> open.row().state().equals(end))
+                                .filter(open ->
+                                        open.hasEnded() && open.row().state().equals(end))
                                 .isPresent());
     }
 

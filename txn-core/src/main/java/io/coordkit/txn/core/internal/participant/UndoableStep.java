@@ -2,6 +2,7 @@ package io.coordkit.txn.core.internal.participant;
 
 import io.coordkit.internal.WorkGate;
 import io.coordkit.txn.spi.BranchCall;
+import java.sql.SQLFeatureNotSupportedException;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.slf4j.Logger;
@@ -9,8 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Marks the thread of a step that an abort may undo: a try, the work of an XA participant, or a saga's action that has a
- * compensation. A transaction or saga that begins there is independent, and outlasts the abort. That gets only a warning,
- * because the application's cancel may reverse it. Thread-safe.
+ * compensation. A transaction or saga that begins there is independent, and outlasts the abort. So a transaction is rejected
+ * there, unless the application declares it independent. Thread-safe.
  */
 public final class UndoableStep {
     private static final Logger log = LoggerFactory.getLogger(UndoableStep.class);
@@ -40,20 +41,34 @@ public final class UndoableStep {
         }
     }
 
+    /** Call this on the thread that begins a transaction which is not declared independent. */
+    public static void requireOutside(String gid) {
+        String step = CURRENT.get();
+        if (step != null) {
+            throw forbidden(
+                    "transaction '" + gid + "' was not run, because it begins inside " + step
+                            + ". It would stay committed if the caller aborts. In a try, call the participant with step.callChild(type, request). In a saga, add a step. If your cancel or compensation reverses the transaction, or it must stay, use begin(gid).independent(). See docs/guides/transactions.md#call-chains");
+        }
+    }
+
+    /** Returns the exception for a mistake that every retry would repeat. See {@link ParticipantEntry#refusingForbidden}. */
+    public static IllegalStateException forbidden(String what) {
+        return new IllegalStateException(what, new SQLFeatureNotSupportedException(what));
+    }
+
     /** The warnings of one component, which warns once for each step. Thread-safe. */
     public static final class Warnings {
         private final Set<String> warned = ConcurrentHashMap.newKeySet();
 
-        /** Call this on the thread that begins a transaction or saga. */
-        public void began(String kind, String id) {
+        /** Call this on the thread that starts a saga. */
+        public void began(String id) {
             String step = CURRENT.get();
             if (step != null && warned.add(step)) {
                 log.warn(
-                        "{} '{}' begins inside {}, and is not undone with it: it takes effect even if the caller aborts"
+                        "Saga '{}' begins inside {}, and is not undone with it: it takes effect even if the caller aborts"
                                 + " later. Let the caller call all participants, or begin this work after the commit."
                                 + " If your cancel or compensation reverses it, ignore this warning, which is logged"
                                 + " once. See docs/guides/transactions.md#call-chains",
-                        kind,
                         id,
                         step);
             }

@@ -20,9 +20,11 @@ import io.coordkit.txn.internal.OpenBranch;
 import io.coordkit.txn.internal.PayloadSize;
 import io.coordkit.txn.internal.StoredValues;
 import io.coordkit.txn.internal.TxnCommands;
+import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.tcc.internal.table.BranchAdvice;
 import io.coordkit.txn.tcc.internal.table.BranchKey;
 import io.coordkit.txn.tcc.internal.table.BranchNotes.Stop;
+import io.coordkit.txn.tcc.internal.table.ChildTable;
 import io.coordkit.txn.tcc.internal.table.ExternalCallTable;
 import io.coordkit.txn.tcc.internal.table.KeySalt;
 import io.coordkit.txn.tcc.internal.table.NotesTable;
@@ -57,6 +59,9 @@ public final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source,
     /** Empty without a participant, because only that has the codec. */
     private final Optional<SettledResults> results;
 
+    /** Empty for external branches, which have no children. */
+    private final Optional<ChildTable> children;
+
     /** Changes the notes and other columns of a branch, and returns its next state. */
     @FunctionalInterface
     private interface Change {
@@ -68,8 +73,9 @@ public final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source,
             TccGuardColumns layout,
             Class<?> scripts,
             String participant,
-            SettledResults results) {
-        this(rows, layout, scripts, Optional.of(participant), Optional.of(results));
+            SettledResults results,
+            Optional<ChildTable> children) {
+        this(rows, layout, scripts, Optional.of(participant), Optional.of(results), children);
     }
 
     /** @param participant empty for all participants of the table */
@@ -78,7 +84,9 @@ public final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source,
             TccGuardColumns layout,
             Class<?> scripts,
             Optional<String> participant,
-            Optional<SettledResults> results) {
+            Optional<SettledResults> results,
+            Optional<ChildTable> children) {
+        this.children = children;
         this.results = results;
         this.rows = rows;
         this.layout = layout;
@@ -99,7 +107,11 @@ public final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source,
                 if (found.isUsable()) {
                     TccGuardColumns layout =
                             new TccGuardColumns(sql.dialect(), found, KeySalt.open(sql, tables, found, scripts));
-                    admins.add(new SqlBranchAdmin(rows, layout, scripts, Optional.empty(), Optional.empty()));
+                    Optional<ChildTable> children = layout.isExternal()
+                            ? Optional.empty()
+                            : Optional.of(new ChildTable(TableState.read(
+                                    sql, tables.beside(found.table()).find(sql, ChildTable.NAME), scripts)));
+                    admins.add(new SqlBranchAdmin(rows, layout, scripts, Optional.empty(), Optional.empty(), children));
                 }
             }
             return List.copyOf(admins);
@@ -147,7 +159,13 @@ public final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source,
     @Override
     public Optional<BranchDetails> show(String id) {
         BranchKey key = BranchKey.parse(id);
-        return read(sql -> table.find(sql, key)).filter(this::isOwn).map(BranchDetails.class::cast);
+        return read(sql -> table.find(sql, key)).filter(this::isOwn).map(this::withChildren);
+    }
+
+    private BranchDetails withChildren(StoredBranch branch) {
+        return branch.notes().hasChildren
+                ? branch.with(read(sql -> children.orElseThrow().list(sql, branch.key())))
+                : branch;
     }
 
     @Override
@@ -224,11 +242,16 @@ public final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source,
 
     private State settleRow(Statements sql, StoredBranch branch, boolean tookEffect, Optional<Payload> result)
             throws SQLException {
-        require(branch.stored().isStopped(), branch, "only a stopped call can be settled");
+        require(branch.stored().isStopped() || branch.awaitsChildren(), branch, "only a stopped call can be settled");
         require(branch.canSettle(tookEffect), branch, "that would contradict what it has stored");
         require(result.isEmpty() || branch.takesResult(), branch, "its call takes no result");
         branch.notes().settlements++;
         branch.notes().forgetRepeats();
+        if (branch.awaitsChildren()) {
+            branch.notes().hasChildren =
+                    false; // their rows stay, so that a child that returns still gets the right answer
+            return branch.stored();
+        }
         if (!branch.isAtTry()) {
             return tookEffect ? State.after(branch.call().orElseThrow()) : reopenWithNewKey(sql, branch);
         }
@@ -260,8 +283,9 @@ public final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source,
             if (branch == null || !branch.revision().equals(revision)) {
                 return false;
             }
+            Optional<Operation> call = branch.call();
             State next = change.apply(sql, branch);
-            branch.notes().record(branch.now(), BranchAdvice.name(branch.call().orElseThrow()) + " " + event);
+            branch.notes().record(branch.now(), BranchAdvice.name(call.orElseThrow()) + " " + event);
             table.store(sql, key, next, branch.notes());
             if (next == State.TRIED) {
                 table.storeNextInquiry(sql, key, branch.now());

@@ -13,6 +13,8 @@ public final class BranchAdvice {
 
     private static final String STILL_OPEN = "still open " + OVERDUE.toMinutes() + " minutes after its deadline";
 
+    private static final String BLOCKED = "it has ended here, but a child does not acknowledge that";
+
     private BranchAdvice() {}
 
     public static String name(Operation operation) {
@@ -42,12 +44,16 @@ public final class BranchAdvice {
             return cause(branch.notes().stop, branch.isExternal());
         }
         if (branch.stored() != State.TRIED) {
-            return "";
+            return isBlocked(branch.notes(), branch.isOverdue()) ? BLOCKED : "";
         }
         if (branch.notes().keepsFailing()) {
             return "its call has failed " + branch.notes().failures + " times, and is still repeated";
         }
         return branch.isOverdue() ? "it is " + STILL_OPEN : "";
+    }
+
+    private static boolean isBlocked(BranchNotes notes, boolean isOverdue) {
+        return notes.hasChildren && (notes.keepsFailing() || isOverdue);
     }
 
     /** As {@link #problem}, but in words that fit all such branches of the participant. */
@@ -58,7 +64,7 @@ public final class BranchAdvice {
             return name + cause(notes.stop, isExternal);
         }
         if (state != State.TRIED) {
-            return "";
+            return isBlocked(notes, isOverdue) ? name + BLOCKED : "";
         }
         if (notes.keepsFailing()) {
             return name + "its call keeps failing";

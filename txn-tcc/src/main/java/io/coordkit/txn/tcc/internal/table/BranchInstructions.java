@@ -27,6 +27,8 @@ final class BranchInstructions {
         BranchInstructions advice = new BranchInstructions(branch);
         if (branch.stored() == State.TRIED) {
             advice.whileOpen();
+        } else if (branch.awaitsChildren()) {
+            advice.whileChildrenAreOpen();
         } else if (branch.canStop()) {
             advice.steps.add(advice.repeat(Role.RECOMMENDED));
         } else if (branch.stored().isStopped()) {
@@ -61,6 +63,31 @@ final class BranchInstructions {
                     "Do no work by hand, because a running participant ends this branch as its log says. If the"
                             + " transaction needs attention, retry it"));
         }
+    }
+
+    private void whileChildrenAreOpen() {
+        branch.children()
+                .forEach(
+                        (id, child) -> steps.add(
+                                Advice.of(
+                                                Role.RECOMMENDED,
+                                                "",
+                                                "Child '" + child
+                                                        + "' has not acknowledged. Start or repair it. This participant calls it until it answers")
+                                        .by(TxnCommands.branch(false, "show", id))
+                                        .hint(
+                                                "Use the child's settings. If it makes outside calls, write outside in place of reservation")));
+        steps.add(retryTransaction(Role.AFTERWARDS, "Afterwards, if the transaction needs attention, retry it"));
+        steps.add(Advice.of(
+                        Role.OTHER,
+                        "",
+                        "Only if these children are lost for ever, do their work by hand, and mark it as done")
+                .by(
+                        Advice.TOOK_EFFECT,
+                        command(
+                                "settle",
+                                SettleChoice.of(branch.call().orElseThrow(), true)
+                                        .flag())));
     }
 
     private void whileStopped() {

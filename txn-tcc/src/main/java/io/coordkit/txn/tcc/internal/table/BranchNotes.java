@@ -12,13 +12,18 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a branch's row keeps about retried calls and operators. A usual branch has no notes. They are stored as lines
+ * What a branch's row keeps about retried calls, children and operators. A usual branch has no notes. They are stored as lines
  * with a name, a space and a value. Not thread-safe: each read of the row gives a new object, which is changed and
  * stored while the row is locked.
  */
 public final class BranchNotes {
     /** With default settings, that many retries take one or two minutes. */
     public static final int FAILURES_FOR_ATTENTION = 20;
+
+    private static final String CHILDREN = "children";
+
+    /** The SQL condition for {@link #hasChildren}, whose line comes first. */
+    public static final String HAS_CHILDREN = "(COALESCE(POSITION('" + CHILDREN + "' IN notes), 0) = 1)";
 
     private static final int MAX_HISTORY = 20;
     private static final int MAX_LINE = 600;
@@ -59,6 +64,9 @@ public final class BranchNotes {
     /** Whether an operator has given the try's answer, and no participant has read it yet. */
     public boolean isUnchecked;
 
+    /** Whether {@link ChildTable} has children of this branch. If so, the row stays due after its end, and is not deleted. */
+    public boolean hasChildren;
+
     public static BranchNotes read(byte @Nullable [] stored) {
         BranchNotes notes = new BranchNotes();
         if (stored != null) {
@@ -80,6 +88,7 @@ public final class BranchNotes {
             case "failures" -> failures = Integer.parseInt(value);
             case "error" -> lastError = value;
             case "unchecked" -> isUnchecked = Boolean.parseBoolean(value);
+            case CHILDREN -> hasChildren = Boolean.parseBoolean(value);
             case "runner" -> runners.add(value);
             case "history" -> history.add(value);
             default -> {} // a later release gives the row another state if its notes must not be ignored
@@ -96,6 +105,9 @@ public final class BranchNotes {
                 "failures " + failures,
                 "error " + lastError,
                 "unchecked " + isUnchecked));
+        if (hasChildren) {
+            lines.addFirst(CHILDREN + " true");
+        }
         runners.forEach(runner -> lines.add("runner " + runner));
         history.forEach(event -> lines.add("history " + event));
         return lines.stream()

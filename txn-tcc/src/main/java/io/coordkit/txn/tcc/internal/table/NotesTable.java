@@ -41,9 +41,18 @@ public record NotesTable(TccGuardColumns layout) {
         if (code > TccGuardRow.DOUBT) {
             return change + TccGuardTable.NEVER;
         }
-        return state == State.TRIED
-                ? change + "LEAST(updated_ms, " + now + ")"
-                : change + now + ", payload = NULL, due_ms = NULL";
+        if (state == State.TRIED) {
+            return change + "LEAST(updated_ms, " + now + ")";
+        }
+        return change + now + ", payload = NULL, due_ms = "
+                + (notes.hasChildren ? "COALESCE(due_ms, " + now + ")" : "NULL");
+    }
+
+    /** Notes in the row of a running try, which has no other notes yet, that the branch has children. */
+    public void markParent(Statements sql, BranchKey key) throws SQLException {
+        BranchNotes notes = new BranchNotes();
+        notes.hasChildren = true;
+        set(sql, key, "notes = ?", notes.toBytes());
     }
 
     /** Gives a locked branch the decision of its log. The caller then stores the notes. */
@@ -151,6 +160,7 @@ public record NotesTable(TccGuardColumns layout) {
                 isExternal ? ExternalCallTable.decision(row) : notes.decision,
                 notes,
                 Instant.ofEpochMilli(row.getLong("deadline_ms")),
-                Instant.ofEpochMilli(row.getLong("now_ms")));
+                Instant.ofEpochMilli(row.getLong("now_ms")),
+                List.of());
     }
 }

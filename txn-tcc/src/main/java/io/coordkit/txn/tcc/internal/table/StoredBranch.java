@@ -4,6 +4,7 @@ import io.coordkit.txn.BranchDetails;
 import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.internal.AttentionCause;
 import io.coordkit.txn.internal.BranchIdentity;
+import io.coordkit.txn.internal.OpenBranch;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.tcc.internal.table.BranchNotes.Stop;
 import io.coordkit.txn.tcc.internal.table.TccGuardRow.State;
@@ -24,6 +25,7 @@ import java.util.Optional;
  * @param answer the column of {@link ExternalCallTable}; unknown for other branches
  * @param decision the end that has begun; {@code TRIED} if none is known
  * @param now when the row was read
+ * @param childRows empty unless {@link #with} has added them
  */
 public record StoredBranch(
         BranchKey key,
@@ -37,7 +39,8 @@ public record StoredBranch(
         State decision,
         BranchNotes notes,
         Instant deadline,
-        Instant now)
+        Instant now,
+        List<ChildTable.Child> childRows)
         implements BranchDetails, AttentionCause.Item, Advice.Source, BranchIdentity.Source {
 
     @Override
@@ -63,12 +66,41 @@ public record StoredBranch(
     @Override
     public Optional<Operation> call() {
         return switch (stored) {
-            case CONFIRMED, CANCELLED -> Optional.empty();
+            case CONFIRMED, CANCELLED -> stored.end().filter(_ -> awaitsChildren());
             case CONFIRM_IN_DOUBT -> Optional.of(Operation.CONFIRM);
             case CANCEL_IN_DOUBT -> Optional.of(Operation.CANCEL);
             case TRIED -> awaitedCall();
             case TRY_IN_DOUBT -> Optional.of(awaitedCall().orElse(Operation.TRY));
         };
+    }
+
+    /** Whether the branch has ended here, and a child has not acknowledged that. */
+    public boolean awaitsChildren() {
+        return notes.hasChildren && stored.end().isPresent();
+    }
+
+    public StoredBranch with(List<ChildTable.Child> rows) {
+        return new StoredBranch(
+                key,
+                identity,
+                participant,
+                home,
+                keyScope,
+                isExternal,
+                stored,
+                answer,
+                decision,
+                notes,
+                deadline,
+                now,
+                rows);
+    }
+
+    @Override
+    public Map<String, String> children() {
+        Map<String, String> children = new LinkedHashMap<>();
+        childRows.forEach(child -> children.put(OpenBranch.id(gid(), child.branch()), child.participant()));
+        return Collections.unmodifiableMap(children);
     }
 
     private Optional<Operation> awaitedCall() {
@@ -159,7 +191,8 @@ public record StoredBranch(
     @Override
     public boolean canSettle(boolean tookEffect) {
         if (stored != State.TRY_IN_DOUBT) {
-            return stored.isStopped() && tookEffect; // an ended branch has no request any more, so nothing can retry
+            return (stored.isStopped() || awaitsChildren())
+                    && tookEffect; // an ended branch has no request any more, so nothing can retry
         }
         return !isAtTry() || answer != (tookEffect ? ExternalCallTable.REFUSED : ExternalCallTable.RESERVED);
     }

@@ -7,6 +7,7 @@ import io.coordkit.txn.spi.BranchReply.Code;
 import io.coordkit.txn.spi.Operation;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.util.Optional;
 
 /**
  * The row of a branch in the guard table. Only its notes can be changed.
@@ -56,6 +57,15 @@ public record TccGuardRow(
 
         public State stopped() {
             return isStopped() ? this : of(code + DOUBT);
+        }
+
+        /** The call that has ended the branch; empty if it is open or stopped. */
+        public Optional<Operation> end() {
+            return switch (this) {
+                case CONFIRMED -> Optional.of(Operation.CONFIRM);
+                case CANCELLED -> Optional.of(Operation.CANCEL);
+                default -> Optional.empty();
+            };
         }
 
         /** The state after a confirm or a cancel. */

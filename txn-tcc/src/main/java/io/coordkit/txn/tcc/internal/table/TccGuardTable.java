@@ -60,21 +60,22 @@ public final class TccGuardTable {
         this.now = layout.dialect().nowMillis();
         this.participant = participant;
         this.retention = retention;
-        String due = "CASE WHEN ? = " + TccGuardRow.State.TRIED.code + " THEN " + now + " + " + ttl.toMillis() + " END";
+        String isTried = "CASE WHEN ? = " + TccGuardRow.State.TRIED.code;
+        String thenDue = " THEN " + now + " + " + ttl.toMillis() + " END";
         rows = new CountedRows(
                 table,
                 KEY,
                 "seen",
                 "INSERT INTO " + table + " (state, epoch, payload, home, coordinator, deadline_ms, due_ms, gid, branch,"
                         + " participant, payload_hash, inquiries, seen, updated_ms, sent_name"
-                        + ") VALUES (?, ?, ?, ?, ?, ?, " + due
-                        + ", ?, ?, ?, ?, 0, 1, " + now + ", ?)");
+                        + ") VALUES (?, ?, ?, ?, ?, ?, " + isTried + thenDue + ", ?, ?, ?, ?, 0, 1, " + now + ", ?)");
         end = "UPDATE " + table + " SET state = ?, epoch = ?, payload = NULL, due_ms = NULL, updated_ms = " + now + ONE
                 + " AND state = " + TccGuardRow.State.TRIED.code
                 + " AND epoch <= ? AND home = ? AND coordinator = ? AND participant = ? AND payload_hash = ?"
-                + " AND sent_name = ?";
+                + " AND sent_name = ? AND NOT " + BranchNotes.HAS_CHILDREN;
         update = "UPDATE " + table + " SET state = ?, epoch = ?, payload = ?, home = ?, coordinator = ?,"
-                + " deadline_ms = ?, due_ms = " + due + ", updated_ms = " + now + ONE;
+                + " deadline_ms = ?, due_ms = " + isTried + " OR " + BranchNotes.HAS_CHILDREN + thenDue
+                + ", updated_ms = " + now + ONE;
     }
 
     /** Stores the result of the try that has just inserted the branch's row. */
@@ -138,7 +139,7 @@ public final class TccGuardTable {
     }
 
     /**
-     * Gives the row that state, if the same coordinator has tried the branch with the same values. In all other cases,
+     * Gives the row that state, if the same coordinator has tried the branch with the same values, and it has no children. In all other cases,
      * {@link TccGuardRow#admit} must decide.
      *
      * @param readsResult false to leave the columns alone, and return a result without bytes
@@ -198,6 +199,15 @@ public final class TccGuardTable {
                 "SELECT " + TccGuardRow.COLUMNS + " FROM " + table + ONE + " FOR UPDATE",
                 call.gid(),
                 call.branch());
+    }
+
+    /** As {@link #find}, but refuses the call if there is no row, unless that may have been deleted. */
+    public Optional<TccGuardRow> findToConfirm(Statements sql, BranchCall call) throws SQLException {
+        Optional<TccGuardRow> row = find(sql, call);
+        if (row.isEmpty()) {
+            requireDeleted(sql, call);
+        }
+        return row;
     }
 
     /** Refuses a confirm that has found no row, unless the row may have been deleted. */

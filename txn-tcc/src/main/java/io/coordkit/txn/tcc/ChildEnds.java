@@ -1,0 +1,246 @@
+package io.coordkit.txn.tcc;
+
+import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.concurrent.CancellableStages;
+import io.coordkit.internal.logging.LogText;
+import io.coordkit.internal.sql.Statements;
+import io.coordkit.time.Scheduler;
+import io.coordkit.txn.Payload;
+import io.coordkit.txn.coordinator.internal.AnswerText;
+import io.coordkit.txn.internal.ChildFailedException;
+import io.coordkit.txn.internal.FailureText;
+import io.coordkit.txn.spi.BranchCall;
+import io.coordkit.txn.spi.BranchReply;
+import io.coordkit.txn.spi.Inquiry;
+import io.coordkit.txn.spi.InquiryReply;
+import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.spi.TryReply;
+import io.coordkit.txn.tcc.internal.table.BranchKey;
+import io.coordkit.txn.tcc.internal.table.BranchNotes;
+import io.coordkit.txn.tcc.internal.table.ChildTable;
+import io.coordkit.txn.tcc.internal.table.ChildTable.Child;
+import io.coordkit.txn.tcc.internal.table.NotesTable;
+import io.coordkit.txn.tcc.internal.table.RowTransactions;
+import io.coordkit.txn.tcc.internal.table.StoredBranch;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Passes the confirm or cancel of a parent on to its children. The parent has committed by then, and holds no lock or
+ * connection. It acknowledges only when all children have, so the root's retries and alerts cover them. Until then, its
+ * row also stays due for the {@link ReservationSweeper}. Thread-safe.
+ */
+final class ChildEnds {
+    /** The guard's answer to a confirm or cancel that its children may still lack. It never leaves the participant. */
+    static final TryReply CHILDREN_FOLLOW = TryReply.done(Payload.of(new byte[0]));
+
+    private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
+    private static final int THREADS = 2;
+
+    /** With the default TTL, a child asks by itself after this time. */
+    private static final Duration MEMORY = Duration.ofSeconds(10);
+
+    private final CallChains chains;
+    private final Scheduler scheduler;
+
+    private final RowTransactions rows;
+    private final NotesTable parents;
+    private final ChildTable children;
+    private final ChildInquiries answers;
+    private final Executor readers;
+
+    /** Apart from the readers, because nobody waits for these writes. */
+    private final ExecutorService writers;
+
+    /** The children that tries in this process have called lately, whether those tries have committed or not. */
+    private final Map<BranchKey, Set<BranchCall>> recent = new ConcurrentHashMap<>();
+
+    /** @param problem empty if the child has acknowledged */
+    private record Answer(Child child, Optional<String> problem, boolean needsOperator) {}
+
+    ChildEnds(
+            ParticipantRuntime runtime,
+            RowTransactions rows,
+            NotesTable parents,
+            ChildTable children,
+            ChildInquiries answers) {
+        this.chains = runtime.chains();
+        this.scheduler = runtime.scheduler();
+
+        this.rows = rows;
+        this.parents = parents;
+        this.children = children;
+        this.answers = answers;
+        this.readers = runtime.client().threads().pool("coordkit-child-ends", THREADS);
+        this.writers = runtime.client().threads().pool("coordkit-child-notes", THREADS);
+    }
+
+    /** Notes that a try is about to call this child. */
+    void called(BranchCall parent, BranchCall child) {
+        recent.computeIfAbsent(BranchKey.of(parent), key -> {
+                    scheduler.schedule(MEMORY, () -> recent.remove(key));
+                    return ConcurrentHashMap.newKeySet();
+                })
+                .add(child);
+    }
+
+    /** Returns the answer for the caller, given that of the guard. */
+    @SuppressWarnings("ReferenceEquality") // a try can have an equal result
+    CompletableFuture<TryReply> after(BranchCall call, CompletableFuture<TryReply> own) {
+        if (call.operation() != Operation.CONFIRM && call.operation() != Operation.CANCEL) {
+            return own;
+        }
+        CompletableFuture<TryReply> answer = own.thenCompose(reply -> {
+            if (reply == CHILDREN_FOLLOW) {
+                return forward(call);
+            }
+            freeOrphans(BranchKey.of(call), List.of());
+            return CompletableFuture.completedFuture(reply);
+        });
+        return CancellableStages.passingOn(answer, own);
+    }
+
+    private CompletableFuture<TryReply> forward(BranchCall call) {
+        BranchKey key = BranchKey.of(call);
+        return CompletableFuture.supplyAsync(
+                        () -> rows.database().call(RowTransactions.AFTER_CONTENTION, sql -> children.lock(sql, key)),
+                        readers)
+                .thenCompose(recorded -> {
+                    freeOrphans(key, recorded);
+                    List<CompletableFuture<Answer>> sent =
+                            recorded.stream().map(child -> send(call, child)).toList();
+                    return CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new))
+                            .thenApply(_ -> conclude(
+                                    call,
+                                    sent.stream().map(CompletableFuture::join).toList()));
+                });
+    }
+
+    private CompletableFuture<Answer> send(BranchCall parent, Child child) {
+        CallChains.Link link = chains.linkTo(child.participant()).orElse(null);
+        if (link == null) {
+            return CompletableFuture.completedFuture(
+                    new Answer(child, Optional.of("this service has not declared it, or is still starting"), false));
+        }
+        CompletableFuture<TryReply> sent = link.send(link.passOn(parent, child.branch(), child.request()), false);
+        var timer = scheduler.schedule(link.limit(), () -> sent.cancel(false));
+        return sent.handle((answer, failure) -> {
+            timer.cancel();
+            if (failure != null) {
+                String cause = sent.isCancelled()
+                        ? "no answer within " + LogText.duration(link.limit())
+                        : AnswerText.line(null, failure);
+                return new Answer(child, Optional.of(cause), false);
+            }
+            return answer.reply() instanceof BranchReply.Refused refused
+                    ? new Answer(
+                            child,
+                            Optional.of(AnswerText.line(refused, null)),
+                            refused.code() == BranchReply.Code.HEURISTIC)
+                    : new Answer(child, Optional.empty(), false);
+        });
+    }
+
+    private TryReply conclude(BranchCall call, List<Answer> all) {
+        Answer blocking = all.stream()
+                .filter(answer -> answer.problem().isPresent())
+                .max(Comparator.comparing(Answer::needsOperator))
+                .orElse(null);
+        String problem = blocking == null
+                ? ""
+                : blocking.child() + " has not acknowledged: "
+                        + blocking.problem().orElseThrow();
+        writers.execute(() -> store(call, all, problem));
+        if (blocking == null) {
+            return TryReply.of(new BranchReply.Done());
+        }
+        if (blocking.needsOperator()) {
+            return TryReply.of(new BranchReply.Refused(BranchReply.Code.HEURISTIC, "its " + problem));
+        }
+        throw new ChildFailedException(blocking.child().participant(), "The branch has ended here, but its " + problem);
+    }
+
+    /** If this fails, the sweeper sends the call again. */
+    private void store(BranchCall call, List<Answer> all, String problem) {
+        BranchKey key = BranchKey.of(call);
+        try {
+            rows.change(key, sql -> store(sql, key, all, problem));
+        } catch (RuntimeException e) {
+            log.info(
+                    "{}: the answers of its children could not be stored, so they are called again: {}",
+                    call,
+                    FailureText.of(e));
+        }
+    }
+
+    private boolean store(Statements sql, BranchKey key, List<Answer> all, String problem) throws SQLException {
+        StoredBranch parent =
+                parents.lock(sql, key).filter(StoredBranch::awaitsChildren).orElse(null);
+        if (parent == null) {
+            return false;
+        }
+        BranchNotes notes = parent.notes();
+        for (Answer answer : all) {
+            if (answer.problem().isEmpty() && children.remove(sql, key, answer.child())) {
+                notes.record(parent.now(), answer.child() + " has acknowledged");
+            }
+        }
+        notes.hasChildren = !problem.isEmpty();
+        notes.failures = notes.hasChildren ? notes.failures + 1 : 0;
+        notes.lastError = LogText.brief(problem);
+        parents.store(sql, key, parent.stored(), notes);
+        return true;
+    }
+
+    /** Cancels the children of rolled-back tries, such as one that has refused. Otherwise they would wait for their TTL. */
+    private void freeOrphans(BranchKey parent, List<Child> recorded) {
+        for (BranchCall child : Objects.requireNonNullElse(recent.remove(parent), Set.<BranchCall>of())) {
+            if (recorded.stream().noneMatch(each -> each.branch().equals(child.branch()))) {
+                answers.answer(
+                                new Inquiry(child.gid(), child.branch(), child.origin()),
+                                ChildId.parse(child.branch()).orElseThrow())
+                        .thenAccept(answer -> cancelIf(answer, child));
+            }
+        }
+    }
+
+    /** Lets the last answers be stored, so that operators see no branch that seems to wait. */
+    void close() {
+        writers.shutdown();
+        try {
+            var _ = writers.awaitTermination(WorkGate.GRACE.toMillis(), TimeUnit.MILLISECONDS);
+        } catch (InterruptedException e) {
+            Thread.currentThread().interrupt();
+        }
+    }
+
+    private void cancelIf(InquiryReply answer, BranchCall tried) {
+        if (answer instanceof InquiryReply.Cancel cancel) {
+            BranchCall call = new BranchCall(
+                    tried.gid(),
+                    tried.branch(),
+                    tried.participant(),
+                    Operation.CANCEL,
+                    1,
+                    tried.origin(),
+                    tried.payload(),
+                    cancel.reason());
+            chains.linkTo(tried.participant()).ifPresent(link -> {
+                var _ = link.send(call, false); // if it is lost, the child asks
+            });
+        }
+    }
+}

@@ -1,0 +1,48 @@
+package io.coordkit.txn.tcc;
+
+import io.coordkit.jdbc.internal.runner.LocalTransaction;
+import io.coordkit.txn.internal.CallFailedException;
+import io.coordkit.txn.spi.BranchCall;
+import io.coordkit.txn.tcc.internal.table.BranchKey;
+import io.coordkit.txn.tcc.internal.table.ChildTable;
+import io.coordkit.txn.tcc.internal.table.NotesTable;
+import io.coordkit.txn.tcc.internal.table.RowTransactions;
+import java.sql.SQLException;
+
+/**
+ * The part of a participant that makes it the parent in call chains. A child follows its parent's row in the guard
+ * table, and the root's log stays the only one that decides.
+ *
+ * <ul>
+ *   <li>{@link ChildCalls} sends the child's try, and records the child in the transaction of the parent's try.
+ *   <li>{@link ChildEnds} passes the parent's confirm or cancel on, after that has committed.
+ *   <li>{@link ChildInquiries} answers children that have heard nothing, above all those of rolled-back tries.
+ * </ul>
+ *
+ * @param name the participant's own name
+ * @param asksLogs false after {@link GuardedParticipantBuilder#asksNobody}
+ */
+record Children(String name, boolean asksLogs, CallChains chains, ChildTable table, NotesTable notes, ChildEnds ends) {
+    static Children open(ParticipantRuntime runtime, RowTransactions rows, NotesTable notes, ChildTable table) {
+        ChildInquiries answers = new ChildInquiries(runtime, rows, notes, table);
+        runtime.chains().answerFor(runtime.name(), answers);
+        return new Children(
+                runtime.name(),
+                !runtime.homes().isEmpty(),
+                runtime.chains(),
+                table,
+                notes,
+                new ChildEnds(runtime, rows, notes, table, answers));
+    }
+
+    /** Writes at once, and not before the commit. So a rollback to a savepoint also gives up the child. */
+    void record(LocalTransaction local, BranchCall parent, BranchCall child) {
+        BranchKey key = BranchKey.of(parent);
+        try {
+            table.add(local.sql(), key, new ChildTable.Child(child.branch(), child.participant(), child.payload()));
+            notes.markParent(local.sql(), key);
+        } catch (SQLException e) {
+            throw new CallFailedException(parent + " could not record its child '" + child.participant() + "'", e);
+        }
+    }
+}

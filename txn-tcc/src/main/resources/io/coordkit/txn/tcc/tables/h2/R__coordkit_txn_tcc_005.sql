@@ -1,0 +1,14 @@
+-- liquibase formatted sql
+-- changeset coordkit:005
+
+-- Coordkit call chains, format 1. The children that a try has called, until they acknowledge its confirm or cancel.
+-- gid, parent: the key of the try's row in coordkit_tcc_guard. The notes of that row begin with "children true".
+-- branch, participant, payload: the child's branch ID, name and request.
+CREATE TABLE IF NOT EXISTS coordkit_tcc_child (
+  gid         VARCHAR(64) NOT NULL,
+  parent      VARCHAR(32) NOT NULL,
+  branch      VARCHAR(32) NOT NULL,
+  participant VARCHAR(64) NOT NULL,
+  payload     BLOB NOT NULL,
+  PRIMARY KEY (gid, parent, branch)
+);

@@ -1,0 +1,5 @@
+/** Tries that call children, in one process. */
+@NullMarked
+package io.coordkit.txn.tcc.chains;
+
+import org.jspecify.annotations.NullMarked;
