@@ -56,8 +56,7 @@ final class ToyParent implements BranchEndpoint, InquiryEndpoint {
         this.child = child;
         this.root = root;
         this.fault = fault;
-        var _ = timer.scheduleWithFixedDelay(
-                () -> CompletableFuture.runAsync(this::sweep, Runnable::run), 1_000, 200, TimeUnit.MILLISECONDS);
+        var _ = timer.scheduleWithFixedDelay(this::sweep, 1_000, 200, TimeUnit.MILLISECONDS);
     }
 
     @Override
@@ -124,7 +123,9 @@ final class ToyParent implements BranchEndpoint, InquiryEndpoint {
                                 .toCompletableFuture()
                                 .join()
                         instanceof InquiryReply.Confirm) {
-            end(Operation.CONFIRM);
+            BranchCall tried = recorded;
+            var _ = call(new BranchCall(
+                    tried.gid(), "1", "parent", Operation.CONFIRM, 1, tried.origin(), tried.payload(), ""));
         }
     }
 

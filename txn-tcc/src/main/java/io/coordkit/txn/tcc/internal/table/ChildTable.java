@@ -17,7 +17,7 @@ public record ChildTable(TableState found) {
 
     private static final String OF_PARENT = " WHERE gid = ? AND parent = ?";
 
-    /** @param participant the name under which the parent's service has declared the child */
+    /** One child. Its participant has the name under which the parent's service has declared it. */
     public record Child(String branch, String participant, Payload request) {
         @Override
         public String toString() {
