@@ -86,14 +86,15 @@ public abstract class ChainContract extends ChainFixture {
     }
 
     @Test
-    final void C6_theChildOfARolledBackTryIsCancelled_evenIfTheTransactionCommits() throws Exception {
-        rollBackAfterCalling("another book");
+    final void C6_aChildThatTheRetryDoesNotCallIsCancelled_evenIfTheTransactionCommits() throws Exception {
+        rollBackAfterCalling("book");
+        body = _ -> {};
         succeed(TRY);
         decision = new InquiryReply.Confirm(1);
         succeed(CONFIRM);
 
         assertThat(ask(tries.getFirst())).isInstanceOf(InquiryReply.Cancel.class);
-        assertThat(child.effects(gid, CONFIRM)).isOne();
+        assertThat(child.deliveries(gid, CONFIRM)).isZero();
     }
 
     @Test
@@ -115,5 +116,13 @@ public abstract class ChainContract extends ChainFixture {
 
         child.removeScript();
         Patiently.await("the child is confirmed", Duration.ofSeconds(10), () -> child.effects(gid, CONFIRM) == 1);
+    }
+
+    @Test
+    final void C9_aRetryWithAnotherRequestMakesNoSecondReservation() {
+        rollBackAfterCalling("book");
+        rollBackAfterCalling("another book");
+
+        assertThat(child.effects(gid, TRY)).isOne();
     }
 }

@@ -1,7 +1,5 @@
 package io.coordkit.testkit.txn;
 
-import static java.util.Objects.requireNonNull;
-
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.spi.BranchCall;
@@ -34,7 +32,8 @@ final class ToyParent implements BranchEndpoint, InquiryEndpoint {
         C5_PRESUMES_ABORT,
         C6_PASSES_THE_ROOTS_ANSWER_ON,
         C7_GIVES_UP_A_CHILD_EARLY,
-        C8_FORWARDS_ONCE_AFTER_AN_INQUIRY
+        C8_FORWARDS_ONCE_AFTER_AN_INQUIRY,
+        C9_NEW_CHILD_FOR_EACH_REQUEST
     }
 
     private final ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
@@ -44,6 +43,7 @@ final class ToyParent implements BranchEndpoint, InquiryEndpoint {
     private final Fault fault;
 
     private int attempts;
+    private boolean isTried;
     private @Nullable RuntimeException failure;
 
     /** The try of the child, once the parent's try has committed. */
@@ -80,7 +80,11 @@ final class ToyParent implements BranchEndpoint, InquiryEndpoint {
         failure = null;
         List<BranchCall> called = new ArrayList<>();
         onTry.accept(request -> {
-            String id = request.replace(' ', '-') + (fault == Fault.C3_NEW_CHILD_FOR_EACH_ATTEMPT ? attempts : "");
+            String id = switch (fault) {
+                case C3_NEW_CHILD_FOR_EACH_ATTEMPT -> "1." + attempts;
+                case C9_NEW_CHILD_FOR_EACH_REQUEST -> "1." + request.hashCode();
+                default -> "1.1";
+            };
             called.add(new BranchCall(
                     parent.gid(), id, "child", Operation.TRY, 1, parent.origin(), Payload.of(new byte[0]), ""));
             try {
@@ -100,7 +104,8 @@ final class ToyParent implements BranchEndpoint, InquiryEndpoint {
         if (failure != null && fault != Fault.C4_COMMITS_AFTER_A_CAUGHT_FAILURE) {
             throw failure;
         }
-        recorded = called.getFirst();
+        isTried = true;
+        recorded = called.isEmpty() ? null : called.getFirst();
     }
 
     private void end(Operation end) {
@@ -108,7 +113,10 @@ final class ToyParent implements BranchEndpoint, InquiryEndpoint {
             return;
         }
         state = end;
-        BranchCall tried = requireNonNull(recorded);
+        BranchCall tried = recorded;
+        if (tried == null) {
+            return;
+        }
         var answer = child.call(
                 new BranchCall(tried.gid(), tried.branch(), "child", end, 1, tried.origin(), tried.payload(), ""));
         if (fault != Fault.C2_IGNORES_A_LOST_CANCEL) {
@@ -131,9 +139,9 @@ final class ToyParent implements BranchEndpoint, InquiryEndpoint {
 
     @Override
     public synchronized CompletionStage<InquiryReply> ask(Inquiry inquiry) {
-        boolean isOrphan = recorded == null
-                ? fault == Fault.C7_GIVES_UP_A_CHILD_EARLY
-                : !recorded.branch().equals(inquiry.branch()) && fault != Fault.C6_PASSES_THE_ROOTS_ANSWER_ON;
+        boolean isOrphan = isTried
+                ? recorded == null && fault != Fault.C6_PASSES_THE_ROOTS_ANSWER_ON
+                : fault == Fault.C7_GIVES_UP_A_CHILD_EARLY;
         return isOrphan || fault == Fault.C5_PRESUMES_ABORT
                 ? CompletableFuture.completedStage(new InquiryReply.Cancel(1, "unknown"))
                 : root.ask(inquiry);

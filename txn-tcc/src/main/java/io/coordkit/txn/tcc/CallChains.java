@@ -35,6 +35,8 @@ final class CallChains {
     /** By {@link ChildId#owner}. */
     private final Map<String, ChildInquiries> parents = new ConcurrentHashMap<>();
 
+    private final Map<String, Silence> silences = new ConcurrentHashMap<>();
+
     /** Null until the coordinator has opened. It opens after the participants. */
     private volatile @Nullable CoordinatorEngine coordinator;
 
@@ -56,6 +58,10 @@ final class CallChains {
 
     boolean isHosted(String participant) {
         return hosted.contains(participant);
+    }
+
+    Silence silenceOf(String child) {
+        return silences.computeIfAbsent(child, _ -> new Silence());
     }
 
     /** Empty if the service has not declared that participant. */

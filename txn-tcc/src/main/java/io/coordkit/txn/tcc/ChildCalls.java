@@ -9,6 +9,7 @@ import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.coordinator.internal.AnswerText;
+import io.coordkit.txn.core.internal.participant.ConflictRefusals;
 import io.coordkit.txn.core.internal.participant.ParticipantEntry;
 import io.coordkit.txn.core.internal.participant.UndoableStep;
 import io.coordkit.txn.internal.ChildFailedException;
@@ -22,6 +23,7 @@ import java.io.IOException;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -41,7 +43,8 @@ final class ChildCalls {
     private final BranchCall parent;
     private final Thread owner = Thread.currentThread();
 
-    private int number;
+    private final List<BranchCall> recorded = new ArrayList<>();
+
     private boolean hasEnded;
 
     /** The exception of the first call that has failed. */
@@ -83,16 +86,22 @@ final class ChildCalls {
 
     @SuppressWarnings("NullAway") // without a codec, R is Void
     private <Q, R> R callAndRecord(ParticipantType<Q, R> child, Q request) {
+        while (!recorded.isEmpty() && !children.isRecorded(local, parent, recorded.getLast())) {
+            recorded.removeLast();
+        }
         CallChains.Link link = linkTo(child.name());
-        Payload payload = write(child, request);
-        ChildId id = ChildId.of(parent, children.name(), number, child.name(), payload);
-        BranchCall call = link.passOn(parent, id.toString(), payload);
+        int earlier = (int) recorded.stream()
+                .filter(each -> each.participant().equals(child.name()))
+                .count();
+        ChildId id = ChildId.of(parent, children.name(), earlier + 1, child.name());
+        BranchCall call = link.passOn(parent, id.toString(), write(child, request));
         TryReply answer = await(link, call, child.result().isPresent());
         if (answer.reply() instanceof BranchReply.Refused refused) {
             throw passOn(call, refused);
         }
         if (answer.reply() instanceof BranchReply.Done) { // a child that has only read gets no second phase
             children.record(local, parent, call);
+            recorded.add(call);
         }
         return child.result().map(codec -> read(codec, call, answer)).orElse(null);
     }
@@ -114,7 +123,7 @@ final class ChildCalls {
                     call
                             + " could leave its child reserved for ever, because this participant asks no log for outcomes. Replace asksNobody() by asks(...)");
         }
-        if (++number > MAX_CHILDREN) {
+        if (recorded.size() == MAX_CHILDREN) {
             throw UndoableStep.forbidden(call + " is one too many: a try may call " + MAX_CHILDREN
                     + " children. Send several items in one request");
         }
@@ -155,15 +164,23 @@ final class ChildCalls {
             throw new RefusedException("deadline-passed", reason);
         }
         Duration limit = Collections.min(List.of(left, link.limit()));
-        children.ends().called(parent, call);
+        Silence silence = children.chains().silenceOf(call.participant());
+        if (!silence.admits()) {
+            throw failed(call, "it has stopped answering, and another try already waits for it");
+        }
+        children.orphans().called(parent, call);
         CompletableFuture<TryReply> answer = link.send(call, wantsResult);
+        boolean isSilent = false;
         try {
             return Uninterruptibly.get(answer, limit);
         } catch (ExecutionException e) {
             throw failed(call, AnswerText.line(null, e.getCause()));
         } catch (TimeoutException e) {
+            isSilent = true;
             answer.cancel(false);
             throw failed(call, "no answer within " + LogText.duration(limit));
+        } finally {
+            silence.ended(isSilent);
         }
     }
 
@@ -176,7 +193,17 @@ final class ChildCalls {
     /** The root gets a business refusal, and a mistake in the child's code, as if it had called the child itself. */
     private RefusedException passOn(BranchCall call, BranchReply.Refused refused) {
         if (refused.code() == BranchReply.Code.BUSINESS) {
+            children.orphans().refused(parent, call);
             return new RefusedException(refused.businessCode(), refused.reason());
+        }
+        if (refused.code() == BranchReply.Code.PAYLOAD_MISMATCH) {
+            log.warn(
+                    "{} is refused as a conflict: {}. If an earlier attempt of this try has called the child, the request has changed since. Keep times and new IDs out of the request for a child",
+                    parent,
+                    refused.reason());
+            return new RefusedException(
+                    ConflictRefusals.CODE,
+                    "child '" + call.participant() + "' has got another request for this transaction before");
         }
         String reason = "child '" + call.participant() + "' has refused, " + AnswerText.line(refused, null);
         log.warn("{} is refused, because its {}", parent, reason);

@@ -11,8 +11,6 @@ import io.coordkit.txn.internal.ChildFailedException;
 import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
-import io.coordkit.txn.spi.Inquiry;
-import io.coordkit.txn.spi.InquiryReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
 import io.coordkit.txn.tcc.internal.table.BranchKey;
@@ -23,15 +21,10 @@ import io.coordkit.txn.tcc.internal.table.NotesTable;
 import io.coordkit.txn.tcc.internal.table.RowTransactions;
 import io.coordkit.txn.tcc.internal.table.StoredBranch;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -50,23 +43,17 @@ final class ChildEnds {
     private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
     private static final int THREADS = 2;
 
-    /** With the default TTL, a child asks by itself after this time. */
-    private static final Duration MEMORY = Duration.ofSeconds(10);
-
     private final CallChains chains;
     private final Scheduler scheduler;
 
     private final RowTransactions rows;
     private final NotesTable parents;
     private final ChildTable children;
-    private final ChildInquiries answers;
+    private final Orphans orphans;
     private final Executor readers;
 
     /** Apart from the readers, because nobody waits for these writes. */
     private final ExecutorService writers;
-
-    /** The children that tries in this process have called lately, whether those tries have committed or not. */
-    private final Map<BranchKey, Set<BranchCall>> recent = new ConcurrentHashMap<>();
 
     /** @param problem empty if the child has acknowledged */
     private record Answer(Child child, Optional<String> problem, boolean needsOperator) {}
@@ -76,39 +63,29 @@ final class ChildEnds {
             RowTransactions rows,
             NotesTable parents,
             ChildTable children,
-            ChildInquiries answers) {
+            Orphans orphans) {
         this.chains = runtime.chains();
         this.scheduler = runtime.scheduler();
 
         this.rows = rows;
         this.parents = parents;
         this.children = children;
-        this.answers = answers;
+        this.orphans = orphans;
         this.readers = runtime.client().threads().pool("coordkit-child-ends", THREADS);
         this.writers = runtime.client().threads().pool("coordkit-child-notes", THREADS);
-    }
-
-    /** Notes that a try is about to call this child. */
-    void called(BranchCall parent, BranchCall child) {
-        recent.computeIfAbsent(BranchKey.of(parent), key -> {
-                    scheduler.schedule(MEMORY, () -> recent.remove(key));
-                    return ConcurrentHashMap.newKeySet();
-                })
-                .add(child);
     }
 
     /** Returns the answer for the caller, given that of the guard. */
     @SuppressWarnings("ReferenceEquality") // a try can have an equal result
     CompletableFuture<TryReply> after(BranchCall call, CompletableFuture<TryReply> own) {
-        if (call.operation() != Operation.CONFIRM && call.operation() != Operation.CANCEL) {
-            return own;
-        }
         CompletableFuture<TryReply> answer = own.thenCompose(reply -> {
             if (reply == CHILDREN_FOLLOW) {
                 return forward(call);
             }
-            freeOrphans(BranchKey.of(call), List.of());
-            return CompletableFuture.completedFuture(reply);
+            boolean isOpen = call.operation() == Operation.TRY && !(reply.reply() instanceof BranchReply.Refused);
+            return isOpen
+                    ? CompletableFuture.completedFuture(reply)
+                    : orphans.free(call, List.of()).thenApply(_ -> reply);
         });
         return CancellableStages.passingOn(answer, own);
     }
@@ -119,13 +96,16 @@ final class ChildEnds {
                         () -> rows.database().call(RowTransactions.AFTER_CONTENTION, sql -> children.lock(sql, key)),
                         readers)
                 .thenCompose(recorded -> {
-                    freeOrphans(key, recorded);
                     List<CompletableFuture<Answer>> sent =
                             recorded.stream().map(child -> send(call, child)).toList();
                     return CompletableFuture.allOf(sent.toArray(CompletableFuture[]::new))
-                            .thenApply(_ -> conclude(
-                                    call,
-                                    sent.stream().map(CompletableFuture::join).toList()));
+                            .thenCombine(
+                                    orphans.free(call, recorded),
+                                    (_, _) -> conclude(
+                                            call,
+                                            sent.stream()
+                                                    .map(CompletableFuture::join)
+                                                    .toList()));
                 });
     }
 
@@ -205,18 +185,6 @@ final class ChildEnds {
         return true;
     }
 
-    /** Cancels the children of rolled-back tries, such as one that has refused. Otherwise they would wait for their TTL. */
-    private void freeOrphans(BranchKey parent, List<Child> recorded) {
-        for (BranchCall child : Objects.requireNonNullElse(recent.remove(parent), Set.<BranchCall>of())) {
-            if (recorded.stream().noneMatch(each -> each.branch().equals(child.branch()))) {
-                answers.answer(
-                                new Inquiry(child.gid(), child.branch(), child.origin()),
-                                ChildId.parse(child.branch()).orElseThrow())
-                        .thenAccept(answer -> cancelIf(answer, child));
-            }
-        }
-    }
-
     /** Lets the last answers be stored, so that operators see no branch that seems to wait. */
     void close() {
         writers.shutdown();
@@ -224,23 +192,6 @@ final class ChildEnds {
             var _ = writers.awaitTermination(WorkGate.GRACE.toMillis(), TimeUnit.MILLISECONDS);
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
-        }
-    }
-
-    private void cancelIf(InquiryReply answer, BranchCall tried) {
-        if (answer instanceof InquiryReply.Cancel cancel) {
-            BranchCall call = new BranchCall(
-                    tried.gid(),
-                    tried.branch(),
-                    tried.participant(),
-                    Operation.CANCEL,
-                    1,
-                    tried.origin(),
-                    tried.payload(),
-                    cancel.reason());
-            chains.linkTo(tried.participant()).ifPresent(link -> {
-                var _ = link.send(call, false); // if it is lost, the child asks
-            });
         }
     }
 }

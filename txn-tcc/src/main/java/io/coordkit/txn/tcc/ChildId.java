@@ -16,25 +16,25 @@ import java.util.regex.Pattern;
  * for a child whose parent was rolled back. So the ID itself says who can answer for the child. IDs are stored, and
  * the way to compute them never changes.
  *
+ * <p>The request is no part of the ID. So the child refuses a retry with another request, and never holds two
+ * reservations for one call. The first cannot be cancelled instead: that cancel could arrive after a third attempt has
+ * adopted it.
+ *
  * @param parent the parent's branch ID
- * @param number counts the calls of the parent's try from 1
+ * @param number counts the calls of the parent's try to this child, from 1
  * @param owner a hash of the parent participant's own name
  * @param root a hash of the name of the log that decides
- * @param request a hash of the child's name and request. A retry of the parent with another request gets another child
+ * @param child a hash of the child's name
  */
-record ChildId(String parent, int number, String owner, String root, String request) {
+record ChildId(String parent, int number, String owner, String root, String child) {
     /** What the other parts leave of 32 characters. */
     static final int MAX_PARENT = 8;
 
     private static final Pattern TEXT = Pattern.compile("(.{1,8})\\.(\\d{1,2})\\.([\\w-]{6})([\\w-]{4})([\\w-]{10})");
 
-    static ChildId of(BranchCall parent, String owner, int number, String child, Payload request) {
+    static ChildId of(BranchCall parent, String owner, int number, String child) {
         return new ChildId(
-                parent.branch(),
-                number,
-                ownerOf(owner),
-                rootOf(parent.origin().home()),
-                hash(child + " " + request.sha256(), 10));
+                parent.branch(), number, ownerOf(owner), rootOf(parent.origin().home()), hash(child, 10));
     }
 
     static Optional<ChildId> parse(String branch) {
@@ -75,6 +75,6 @@ record ChildId(String parent, int number, String owner, String root, String requ
 
     @Override
     public String toString() {
-        return parent + "." + number + "." + owner + root + request;
+        return parent + "." + number + "." + owner + root + child;
     }
 }

@@ -22,17 +22,35 @@ import java.sql.SQLException;
  * @param name the participant's own name
  * @param asksLogs false after {@link GuardedParticipantBuilder#asksNobody}
  */
-record Children(String name, boolean asksLogs, CallChains chains, ChildTable table, NotesTable notes, ChildEnds ends) {
+record Children(
+        String name,
+        boolean asksLogs,
+        CallChains chains,
+        ChildTable table,
+        NotesTable notes,
+        ChildEnds ends,
+        Orphans orphans) {
     static Children open(ParticipantRuntime runtime, RowTransactions rows, NotesTable notes, ChildTable table) {
         ChildInquiries answers = new ChildInquiries(runtime, rows, notes, table);
         runtime.chains().answerFor(runtime.name(), answers);
+        Orphans orphans = new Orphans(runtime.chains(), runtime.scheduler(), answers);
         return new Children(
                 runtime.name(),
                 !runtime.homes().isEmpty(),
                 runtime.chains(),
                 table,
                 notes,
-                new ChildEnds(runtime, rows, notes, table, answers));
+                new ChildEnds(runtime, rows, notes, table, orphans),
+                orphans);
+    }
+
+    /** False after a rollback to a savepoint from before the call. */
+    boolean isRecorded(LocalTransaction local, BranchCall parent, BranchCall child) {
+        try {
+            return table.has(local.sql(), BranchKey.of(parent), child.branch());
+        } catch (SQLException e) {
+            throw new CallFailedException(parent + " could not read its children", e);
+        }
     }
 
     /** Writes at once, and not before the commit. So a rollback to a savepoint also gives up the child. */
@@ -41,6 +59,7 @@ record Children(String name, boolean asksLogs, CallChains chains, ChildTable tab
         try {
             table.add(local.sql(), key, new ChildTable.Child(child.branch(), child.participant(), child.payload()));
             notes.markParent(local.sql(), key);
+            local.countWrite();
         } catch (SQLException e) {
             throw new CallFailedException(parent + " could not record its child '" + child.participant() + "'", e);
         }

@@ -8,9 +8,11 @@ import io.coordkit.jdbc.internal.runner.UserCodeRunner;
 import io.coordkit.lock.MultiHold;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.RefusedException;
+import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.participant.GuardedCalls;
 import io.coordkit.txn.core.internal.participant.ParticipantEntry;
 import io.coordkit.txn.spi.BranchCall;
+import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.spi.TryReply;
 import io.coordkit.txn.tcc.internal.admin.SqlBranchAdmin;
@@ -26,9 +28,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Runs each call in one local transaction with its {@link TccGuard}, and retries it after a deadlock. Thread-safe. */
 final class GuardedBranches implements ParticipantBranches {
+    private static final Logger log = LoggerFactory.getLogger(GuardedParticipant.class);
+
     private final String name;
     private final ParticipantEntry entry;
     private final HookRunner hook;
@@ -41,7 +47,7 @@ final class GuardedBranches implements ParticipantBranches {
     private final ConfirmCancelCrashCounts retries;
     private final BranchAdmin admin;
     private final NotesTable notes;
-    private final ChildEnds childEnds;
+    private final Children children;
 
     private <Q, R> GuardedBranches(
             ParticipantRuntime runtime,
@@ -64,8 +70,8 @@ final class GuardedBranches implements ParticipantBranches {
         this.admin = new SqlBranchAdmin(
                 rows, layout, GuardedParticipant.class, name, codecs.settledResults(), Optional.of(tables.children()));
         this.notes = new NotesTable(layout);
-        Children children = Children.open(runtime, rows, notes, tables.children());
-        this.childEnds = children.ends();
+        this.children = Children.open(runtime, rows, notes, tables.children());
+
         this.guard = new TccGuard<>(
                 entry,
                 new TccGuardTable(layout, name, runtime.ttl(), runtime.retention()),
@@ -127,7 +133,23 @@ final class GuardedBranches implements ParticipantBranches {
         if (call.operation() != Operation.CONFIRM) { // a cancel adds a row if its try has not arrived
             sweeper.rowAdded();
         }
-        return retries.run(call, () -> calls.run(call, call.gid(), call.branch(), () -> carryOut(call, holds)));
+        TryReply answer =
+                retries.run(call, () -> calls.run(call, call.gid(), call.branch(), () -> carryOut(call, holds)));
+        if (call.operation() == Operation.TRY
+                && answer.reply() instanceof BranchReply.Refused refused
+                && children.orphans().mayExist(call)) {
+            makeFinal(call, refused);
+        }
+        return answer;
+    }
+
+    /** Once no retry can adopt the children of a refused try, they can be cancelled. The root's cancel may go to another process. */
+    private void makeFinal(BranchCall tried, BranchReply.Refused refused) {
+        try {
+            var _ = endWithoutLogic(Orphans.cancelOf(tried, refused.reason()));
+        } catch (TxnException e) {
+            log.debug("{}: its children stay reserved until they ask", tried, e);
+        }
     }
 
     @Override
@@ -146,7 +168,7 @@ final class GuardedBranches implements ParticipantBranches {
 
     @Override
     public CompletableFuture<TryReply> withChildren(BranchCall call, CompletableFuture<TryReply> own) {
-        return childEnds.after(call, own);
+        return children.ends().after(call, own);
     }
 
     private TryReply carryOut(BranchCall call, @Nullable MultiHold holds) throws SQLException {
@@ -195,7 +217,7 @@ final class GuardedBranches implements ParticipantBranches {
     @Override
     public void close() {
         sweeper.stop();
-        childEnds.close();
+        children.ends().close();
         retries.close();
         runner.release();
     }

@@ -18,7 +18,7 @@ import javax.sql.DataSource;
 
 /** A service named {@code middle} with one participant, whose children and logs are objects in this process. */
 public record ParentService(BranchEndpoint participant, Tcc tcc) implements BranchEndpoint {
-    /** @param logDatabase for the service's own log, which must not be that of its callers */
+    /** Opens the service. Its own log, in {@code logDatabase}, must not be that of its callers. */
     public static <Q> ParentService open(
             DataSource database,
             DataSource logDatabase,

@@ -88,6 +88,11 @@ public final class LocalTransaction {
         return sql;
     }
 
+    /** Counts Coordkit's last statement as a write of the application, so that the retry of a method undoes it first. */
+    public void countWrite() {
+        blocker.failedCalls.addWrite();
+    }
+
     /** The connection for the framework. It works until all listeners have run, and can be unwrapped to the driver's. */
     public Connection connection() {
         return shared.connection();

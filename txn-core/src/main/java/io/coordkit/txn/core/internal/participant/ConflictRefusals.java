@@ -9,7 +9,7 @@ import io.coordkit.txn.spi.BranchReply;
  * fixed set of kinds.
  */
 public final class ConflictRefusals {
-    private static final String CODE = "coordkit-conflict";
+    public static final String CODE = "coordkit-conflict";
 
     private ConflictRefusals() {}
 

@@ -81,7 +81,7 @@ final class BranchInstructions {
         steps.add(Advice.of(
                         Role.OTHER,
                         "",
-                        "Only if these children are lost for ever, do their work by hand, and mark it as done")
+                        "Only if these children are lost for ever, do their work by hand, and mark it as done. A child that returns still does that work itself")
                 .by(
                         Advice.TOOK_EFFECT,
                         command(

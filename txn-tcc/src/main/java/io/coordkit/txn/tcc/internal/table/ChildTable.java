@@ -51,6 +51,16 @@ public record ChildTable(TableState found) {
                 parent.values());
     }
 
+    /** Looks for a child that this transaction has added. A plain read would begin the snapshot of the business logic. */
+    public boolean has(Statements sql, BranchKey parent, String branch) throws SQLException {
+        return sql.first(
+                        _ -> true,
+                        "SELECT 1 FROM " + found.table() + OF_PARENT + " AND branch = ? FOR UPDATE",
+                        parent.values(),
+                        branch)
+                .isPresent();
+    }
+
     /** Returns false if another call has removed the child. */
     public boolean remove(Statements sql, BranchKey parent, Child child) throws SQLException {
         return sql.update(
