@@ -21,8 +21,12 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicInteger;
 import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
 import org.junit.jupiter.api.Test;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.framework.ProxyFactory;
 import org.springframework.jdbc.support.JdbcTransactionManager;
 
 /** A bean with {@link Participant} calls a child, which the properties declare. */
@@ -33,11 +37,40 @@ class ParentBeanTest {
     private final DataSource source = BeanStartTest.database();
     private final List<BranchCall> atSupplier = new CopyOnWriteArrayList<>();
 
+    interface Purchasing {
+        void buy(StepContext step, String book);
+    }
+
+    /** Returns a proxy that retries, as {@code @Retryable} does. Every other attempt fails after its call of the child. */
+    private static Purchasing retriedPurchasing() {
+        AtomicInteger attempts = new AtomicInteger();
+        ProxyFactory proxy = new ProxyFactory((Purchasing) (step, book) -> {
+            step.callChild(SUPPLIER, book);
+            if (attempts.incrementAndGet() % 2 == 1) {
+                throw new IllegalStateException("the price service is busy");
+            }
+        });
+        proxy.addAdvice((MethodInterceptor) call -> {
+            try {
+                return ((ProxyMethodInvocation) call).invocableClone().proceed();
+            } catch (IllegalStateException e) {
+                return ((ProxyMethodInvocation) call).invocableClone().proceed();
+            }
+        });
+        return (Purchasing) proxy.getProxy();
+    }
+
     @Participant(name = "stock")
     static class Stock {
+        private final Purchasing purchasing;
+
+        Stock(Purchasing purchasing) {
+            this.purchasing = purchasing;
+        }
+
         @OnTry
         void reserve(String book, StepContext step) {
-            step.callChild(SUPPLIER, book);
+            purchasing.buy(step, book);
         }
 
         @OnConfirm
@@ -53,11 +86,12 @@ class ParentBeanTest {
     }
 
     @Test
-    void theChild_followsItsParent_andCanAskTheApplication() {
+    void theChildOfARetriedMethod_isConfirmedOnce_andCanAskTheApplication() {
         BeanStartTest.withoutLog()
                 .withBean(DataSource.class, () -> source)
                 .withBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(source))
                 .withBean("remote", BranchEndpoint.class, () -> this::supplier)
+                .withBean(Purchasing.class, ParentBeanTest::retriedPurchasing)
                 .withBean(Stock.class)
                 .withPropertyValues("coordkit.tcc.log=app:database", "coordkit.tcc.participants.supplier=app:remote")
                 .run(context -> {
@@ -79,8 +113,9 @@ class ParentBeanTest {
                             .orElseThrow();
 
                     assertThat(atSupplier)
+                            .filteredOn(call -> call.operation() != Operation.TRY)
                             .extracting(BranchCall::operation)
-                            .containsExactly(Operation.TRY, Operation.CONFIRM);
+                            .containsExactly(Operation.CONFIRM);
                 });
     }
 }
