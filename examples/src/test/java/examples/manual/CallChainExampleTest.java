@@ -11,6 +11,7 @@ import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.http.HttpAccess;
 import io.coordkit.txn.tcc.TccSteps;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -50,7 +51,7 @@ class CallChainExampleTest {
         return Coordkit.on(newDatabase())
                 .serve(SUPPLIER, steps)
                 .asks("warehouse", url(warehousePort), ACCESS)
-                .listen(new InetSocketAddress("127.0.0.1", 0), ACCESS)
+                .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), 0), ACCESS)
                 .open();
     }
 
@@ -68,7 +69,7 @@ class CallChainExampleTest {
                 .name("shop")
                 .participant(WAREHOUSE, url(warehousePort), ACCESS)
                 .participant(PAYMENTS, payments)
-                .listen(new InetSocketAddress("127.0.0.1", shopPort), ACCESS)
+                .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), shopPort), ACCESS)
                 .open();
     }
 

@@ -8,6 +8,7 @@ import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.grpc.Access;
 import io.coordkit.txn.tcc.TccSteps;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.List;
@@ -57,7 +58,7 @@ final class ChainTable {
                         .participant(WAREHOUSE, url(warehouse.port()), ACCESS)
                         .participant(SUPPLIER, url(supplier.port()), ACCESS)
                         .participant(PAYMENTS, url(payments.port()), ACCESS)
-                        .listen(new InetSocketAddress("127.0.0.1", shopPort), ACCESS)
+                        .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), shopPort), ACCESS)
                         .open()) {
             return Comparison.ofRates(
                     THREADS,
@@ -98,7 +99,7 @@ final class ChainTable {
                 .name(type.name())
                 .serve(type, steps)
                 .asks("shop", url(shopPort), ACCESS)
-                .listen(new InetSocketAddress("127.0.0.1", port), ACCESS);
+                .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), ACCESS);
     }
 
     private static int account(String request) {

@@ -11,6 +11,7 @@ import io.coordkit.txn.grpc.Access;
 import io.coordkit.txn.http.HttpAccess;
 import io.coordkit.txn.tcc.StepContext;
 import io.coordkit.txn.tcc.TccSteps;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.sql.SQLException;
 import java.util.List;
@@ -66,7 +67,9 @@ record Chain(String scheme, List<Integer> ports) {
     }
 
     CoordkitSetup service(int number, String name, DataSource database) {
-        return Coordkit.on(database).name(name).listen(new InetSocketAddress("127.0.0.1", ports.get(number)), access());
+        return Coordkit.on(database)
+                .name(name)
+                .listen(new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(number)), access());
     }
 
     CoordkitSetup shop(DataSource database, TccSteps<String, String> payment) {

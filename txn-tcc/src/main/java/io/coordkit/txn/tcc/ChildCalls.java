@@ -86,9 +86,7 @@ final class ChildCalls {
 
     @SuppressWarnings("NullAway") // without a codec, R is Void
     private <Q, R> R callAndRecord(ParticipantType<Q, R> child, Q request) {
-        while (!recorded.isEmpty() && !children.isRecorded(local, parent, recorded.getLast())) {
-            recorded.removeLast();
-        }
+        children.forgetUndone(local, parent, recorded);
         CallChains.Link link = linkTo(child.name());
         int earlier = (int) recorded.stream()
                 .filter(each -> each.participant().equals(child.name()))

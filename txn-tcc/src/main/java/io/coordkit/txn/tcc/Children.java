@@ -8,6 +8,7 @@ import io.coordkit.txn.tcc.internal.table.ChildTable;
 import io.coordkit.txn.tcc.internal.table.NotesTable;
 import io.coordkit.txn.tcc.internal.table.RowTransactions;
 import java.sql.SQLException;
+import java.util.List;
 
 /**
  * The part of a participant that makes it the parent in call chains. A child follows its parent's row in the guard
@@ -44,12 +45,22 @@ record Children(
                 orphans);
     }
 
-    /** False after a rollback to a savepoint from before the call. */
-    boolean isRecorded(LocalTransaction local, BranchCall parent, BranchCall child) {
+    /**
+     * Prepares a further call of the try. Removes the calls that a rollback to a savepoint has undone, so that the next one
+     * gets their child. A try that can no longer commit calls nobody.
+     */
+    void forgetUndone(LocalTransaction local, BranchCall parent, List<BranchCall> recorded) {
         try {
-            return table.has(local.sql(), BranchKey.of(parent), child.branch());
+            local.requireNotRolledBack();
+            while (!recorded.isEmpty()
+                    && !table.has(
+                            local.sql(),
+                            BranchKey.of(parent),
+                            recorded.getLast().branch())) {
+                recorded.removeLast();
+            }
         } catch (SQLException e) {
-            throw new CallFailedException(parent + " could not read its children", e);
+            throw new CallFailedException(parent + " cannot call a child", e);
         }
     }
 
