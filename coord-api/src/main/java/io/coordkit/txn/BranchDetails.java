@@ -62,8 +62,8 @@ public interface BranchDetails {
 
     /**
      * The children in a call chain that have not acknowledged the end of this branch, or still await it. Each entry maps
-     * the ID of a child's branch to its participant. {@link BranchAdmin#show} reads them, and lists do not. Those that have
-     * acknowledged are in the {@link #history}.
+     * the ID of a child's branch to its participant. {@link BranchAdmin#show} reads them, and lists do not. Those that
+     * have acknowledged are in the {@link #history}.
      */
     Map<String, String> children();
 

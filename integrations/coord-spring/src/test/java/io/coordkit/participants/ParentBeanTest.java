@@ -41,7 +41,9 @@ class ParentBeanTest {
         void buy(StepContext step, String book);
     }
 
-    /** Returns a proxy that retries, as {@code @Retryable} does. Every other attempt fails after its call of the child. */
+    /**
+     * Returns a proxy that retries, as {@code @Retryable} does. Every other attempt fails after its call of the child.
+     */
     private static Purchasing retriedPurchasing() {
         AtomicInteger attempts = new AtomicInteger();
         ProxyFactory proxy = new ProxyFactory((Purchasing) (step, book) -> {

@@ -44,7 +44,10 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
-/** A transaction that begins inside a step is rejected, and a saga gets one warning, but only if an abort can undo that step. */
+/**
+ * A transaction that begins inside a step is rejected, and a saga gets one warning, but only if an abort can undo that
+ * step.
+ */
 class BegunInsideStepTest {
     private static final ParticipantType<String, String> CARRIER =
             ParticipantType.of("carrier", Codec.text(), Codec.text());

@@ -87,7 +87,8 @@ final class CallChains {
                 .flatMap(id -> Optional.ofNullable(parents.get(id.owner())).map(parent -> parent.answer(inquiry, id)))
                 .orElseGet(() -> CompletableFuture.failedStage(new TxnException(
                         CoordException.Kind.NOT_CONFIGURED,
-                        "The participant that has called this child does not run in the service that was asked. Check the address in asks(...), and that the participant still has its name",
+                        "The participant that has called this child does not run in the service that was "
+                                + "asked. Check the address in asks(...), and that the participant still has its name",
                         null)));
     }
 

@@ -56,7 +56,10 @@ final class ChildCalls {
         this.parent = parent;
     }
 
-    /** Runs the try. If a call has failed, its child may have reserved or not. So the try fails even if it has caught that. */
+    /**
+     * Runs the try. If a call has failed, its child may have reserved or not. So the try fails even if it has caught
+     * that.
+     */
     <T> T around(Statements.Call<T> logic) throws SQLException {
         try {
             T result = logic.run();
@@ -108,18 +111,19 @@ final class ChildCalls {
         String call = "callChild('" + child + "') in participant '" + children.name() + "'";
         if (ChildId.isOfChild(parent.origin())) {
             throw UndoableStep.forbidden(call
-                    + " would add a grandchild or a cycle, because this try is a child itself. Call chains are one level deep. Let its parent call '"
+                    + " would add a grandchild or a cycle, because this try is a child itself. Call chains "
+                    + "are one level deep. Let its parent call '"
                     + child + "'");
         }
         if (children.chains().isHosted(child)) {
             throw UndoableStep.forbidden(
-                    call
-                            + " names a participant of the same service, which could wait for this try's connection or rows. Do its work in this try, or let the transaction call it");
+                    call + " names a participant of the same service, which could wait for this try's connection "
+                            + "or rows. Do its work in this try, or let the transaction call it");
         }
         if (!children.asksLogs()) {
             throw UndoableStep.forbidden(
-                    call
-                            + " could leave its child reserved for ever, because this participant asks no log for outcomes. Replace asksNobody() by asks(...)");
+                    call + " could leave its child reserved for ever, because this participant asks no log for "
+                            + "outcomes. Replace asksNobody() by asks(...)");
         }
         if (recorded.size() == MAX_CHILDREN) {
             throw UndoableStep.forbidden(call + " is one too many: a try may call " + MAX_CHILDREN
@@ -136,7 +140,8 @@ final class ChildCalls {
         return children.chains()
                 .linkTo(child)
                 .orElseThrow(() -> UndoableStep.forbidden(call
-                        + " names a participant that this service has not declared. Add participant(type, url, access) to Coordkit.on, or set coordkit.tcc.participants."
+                        + " names a participant that this service has not declared. Add participant(type, url, "
+                        + "access) to Coordkit.on, or set coordkit.tcc.participants."
                         + child));
     }
 
@@ -156,7 +161,8 @@ final class ChildCalls {
             String reason =
                     "the transaction's deadline had passed before child '" + call.participant() + "' was called";
             log.warn(
-                    "{} is refused: {}. If the try was not slow, compare the clocks of this machine and of the log's database",
+                    "{} is refused: {}. If the try was not slow, compare the clocks of this machine and of"
+                            + " the log's database",
                     parent,
                     reason);
             throw new RefusedException("deadline-passed", reason);
@@ -196,7 +202,9 @@ final class ChildCalls {
         }
         if (refused.code() == BranchReply.Code.PAYLOAD_MISMATCH) {
             log.warn(
-                    "{} is refused as a conflict: {}. If an earlier attempt of this try has called the child, the request has changed since. Keep times and new IDs out of the request for a child",
+                    "{} is refused as a conflict: {}. If an earlier attempt of this try has called the "
+                            + "child, the request has changed since. Keep times and new IDs out of the request for a"
+                            + " child",
                     parent,
                     refused.reason());
             return new RefusedException(

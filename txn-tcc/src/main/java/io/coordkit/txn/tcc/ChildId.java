@@ -12,8 +12,8 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * The branch ID of a child in a call chain, such as {@code 2.1.Zq3x0aB7cdK1f9mW2eRt}. The parent's service may have no row
- * for a child whose parent was rolled back. So the ID itself says who can answer for the child. IDs are stored, and
+ * The branch ID of a child in a call chain, such as {@code 2.1.Zq3x0aB7cdK1f9mW2eRt}. The parent's service may have no
+ * row for a child whose parent was rolled back. So the ID itself says who can answer for the child. IDs are stored, and
  * the way to compute them never changes.
  *
  * <p>The request is no part of the ID. So the child refuses a retry with another request, and never holds two

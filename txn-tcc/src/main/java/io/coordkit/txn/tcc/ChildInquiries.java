@@ -84,7 +84,9 @@ final class ChildInquiries {
         });
     }
 
-    /** A retry of the parent's try can adopt the child until the root has decided. So the row is read again after that. */
+    /**
+     * A retry of the parent's try can adopt the child until the root has decided. So the row is read again after that.
+     */
     private CompletionStage<InquiryReply> byRoot(Inquiry child, ChildId id) {
         String home = Stream.concat(logs.keySet().stream(), Stream.of(NamedLogs.UNNAMED))
                 .filter(known -> ChildId.rootOf(known).equals(id.root()))
@@ -111,8 +113,8 @@ final class ChildInquiries {
         if (child.origin().deadline().plus(retention).isBefore(Instant.now())) {
             return new InquiryReply.Cancel(child.origin().epoch(), "its parent has ended without it");
         }
-        throw unanswerable(
-                "has no row for the committed parent of this child. Check that the child asks the service that has called it, and that no other service has the same name");
+        throw unanswerable("has no row for the committed parent of this child. Check that the child asks the "
+                + "service that has called it, and that no other service has the same name");
     }
 
     private TxnException unanswerable(String why) {

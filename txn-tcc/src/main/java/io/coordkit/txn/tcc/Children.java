@@ -46,8 +46,8 @@ record Children(
     }
 
     /**
-     * Prepares a further call of the try. Removes the calls that a rollback to a savepoint has undone, so that the next one
-     * gets their child. A try that can no longer commit calls nobody.
+     * Prepares a further call of the try. Removes the calls that a rollback to a savepoint has undone, so that the next
+     * one gets their child. A try that can no longer commit calls nobody.
      */
     void forgetUndone(LocalTransaction local, BranchCall parent, List<BranchCall> recorded) {
         try {

@@ -143,7 +143,10 @@ final class GuardedBranches implements ParticipantBranches {
         return answer;
     }
 
-    /** Once no retry can adopt the children of a refused try, they can be cancelled. The root's cancel may go to another process. */
+    /**
+     * Once no retry can adopt the children of a refused try, they can be cancelled. The root's cancel may go to another
+     * process.
+     */
     private void makeFinal(BranchCall tried, BranchReply.Refused refused) {
         try {
             var _ = endWithoutLogic(Orphans.cancelOf(tried, refused.reason()));

@@ -65,14 +65,14 @@ public final class StepContext {
      * @return the child's result; null if its type has none
      * @throws io.coordkit.txn.RefusedException if the child refuses, or if the transaction's deadline has passed
      * @throws io.coordkit.txn.TxnException if the child does not answer. The coordinator then retries this try
-     * @throws IllegalStateException in a confirm, a cancel or the try of a child; if the child is not declared, or runs in
-     *     this service; and after 16 calls
+     * @throws IllegalStateException in a confirm, a cancel or the try of a child; if the child is not declared, or runs
+     *     in this service; and after 16 calls
      */
     public <Q, R> R callChild(ParticipantType<Q, R> child, Q request) {
         if (children == null) {
             throw new IllegalStateException(
-                    "Only a try can call a child. Coordkit confirms and cancels the children itself, so remove callChild from "
-                            + call);
+                    "Only a try can call a child. Coordkit confirms and cancels the children itself, so "
+                            + "remove callChild from " + call);
         }
         return children.call(child, request);
     }

@@ -272,7 +272,10 @@ final class TccGuard<Q, R> {
                 : end(local, call, () -> Optional.of(table.existing(local.sql(), call)), steps::onCancel);
     }
 
-    /** Carries out a confirm or cancel that needs no business logic. Returns empty, and leaves the branch open, for any other. */
+    /**
+     * Carries out a confirm or cancel that needs no business logic. Returns empty, and leaves the branch open, for any
+     * other.
+     */
     Optional<TryReply> endWithoutLogic(LocalTransaction local, BranchCall call) throws SQLException {
         if (call.operation() == Operation.CANCEL && table.insert(local.sql(), call, TccGuardRow.State.CANCELLED)) {
             return Optional.of(DONE);

@@ -48,7 +48,8 @@ public final class StoredLogId {
         if (marked.get().ofParent().isPresent()) {
             throw new TxnException(
                     Kind.NOT_CONFIGURED,
-                    "The branch is a child in a call chain, so no log has its outcome. Let the participant ask the service that has called it, with asks(name, url, access)",
+                    "The branch is a child in a call chain, so no log has its outcome. Let the participant"
+                            + " ask the service that has called it, with asks(name, url, access)",
                     null);
         }
         String mark = marked.get().mark();

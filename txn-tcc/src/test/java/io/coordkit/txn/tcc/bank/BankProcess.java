@@ -37,8 +37,8 @@ import org.jdbi.v3.core.JdbiException;
 
 /**
  * A process with a coordinator on a shared log, and with the participants of two or more banks. It makes transfers from
- * one bank to one or two others, and prints each outcome. A third of the credits go through a broker, as the child of its try. On {@code rest} it stops and prints the same word; on
- * {@code work} it continues.
+ * one bank to one or two others, and prints each outcome. A third of the credits go through a broker, as the child of
+ * its try. On {@code rest} it stops and prints the same word; on {@code work} it continues.
  */
 final class BankProcess {
     static final Duration LEASE = Duration.ofSeconds(2);
@@ -119,7 +119,10 @@ final class BankProcess {
         }
     }
 
-    /** Its guard is in the database of the log, and its own log in that of the first bank. A request begins with the bank. */
+    /**
+     * Its guard is in the database of the log, and its own log in that of the first bank. A request begins with the
+     * bank.
+     */
     private static ParentService broker(String[] args, Map<String, BranchEndpoint> banks, TxnLog log) {
         return ParentService.open(
                 pool(args[3], SHORT_TIMEOUT),

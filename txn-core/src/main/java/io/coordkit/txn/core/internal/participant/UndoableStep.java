@@ -10,8 +10,8 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Marks the thread of a step that an abort may undo: a try, the work of an XA participant, or a saga's action that has a
- * compensation. A transaction or saga that begins there is independent, and outlasts the abort. So a transaction is rejected
- * there, unless the application declares it independent. Thread-safe.
+ * compensation. A transaction or saga that begins there is independent, and outlasts the abort. So a transaction is
+ * rejected there, unless the application declares it independent. Thread-safe.
  */
 public final class UndoableStep {
     private static final Logger log = LoggerFactory.getLogger(UndoableStep.class);
@@ -45,13 +45,18 @@ public final class UndoableStep {
     public static void requireOutside(String gid) {
         String step = CURRENT.get();
         if (step != null) {
-            throw forbidden(
-                    "transaction '" + gid + "' was not run, because it begins inside " + step
-                            + ". It would stay committed if the caller aborts. In a try, call the participant with step.callChild(type, request). In a saga, add a step. If your cancel or compensation reverses the transaction, or it must stay, use begin(gid).independent(). See docs/guides/transactions.md#call-chains");
+            throw forbidden("transaction '" + gid + "' was not run, because it begins inside " + step
+                    + ". It would stay committed if the caller aborts. In a try, call the participant with "
+                    + "step.callChild(type, request). In a saga, add a step. If your cancel or compensation "
+                    + "reverses the transaction, or it must stay, use begin(gid).independent(). See "
+                    + "docs/guides/transactions.md#call-chains");
         }
     }
 
-    /** Returns the exception for a mistake that every retry would repeat. See {@link ParticipantEntry#refusingForbidden}. */
+    /**
+     * Returns the exception for a mistake that every retry would repeat. See {@link
+     * ParticipantEntry#refusingForbidden}.
+     */
     public static IllegalStateException forbidden(String what) {
         return new IllegalStateException(what, new SQLFeatureNotSupportedException(what));
     }

@@ -67,21 +67,21 @@ final class BranchInstructions {
 
     private void whileChildrenAreOpen() {
         branch.children()
-                .forEach(
-                        (id, child) -> steps.add(
-                                Advice.of(
-                                                Role.RECOMMENDED,
-                                                "",
-                                                "Child '" + child
-                                                        + "' has not acknowledged. Start or repair it. This participant calls it until it answers")
-                                        .by(TxnCommands.branch(false, "show", id))
-                                        .hint(
-                                                "Use the child's settings. If it makes outside calls, write outside in place of reservation")));
+                .forEach((id, child) -> steps.add(Advice.of(
+                                Role.RECOMMENDED,
+                                "",
+                                "Child '" + child
+                                        + "' has not acknowledged. Start or repair it. This participant calls it until it "
+                                        + "answers")
+                        .by(TxnCommands.branch(false, "show", id))
+                        .hint("Use the child's settings. If it makes outside calls, write outside in place of "
+                                + "reservation")));
         steps.add(retryTransaction(Role.AFTERWARDS, "Afterwards, if the transaction needs attention, retry it"));
         steps.add(Advice.of(
                         Role.OTHER,
                         "",
-                        "Only if these children are lost for ever, do their work by hand, and mark it as done. A child that returns still does that work itself")
+                        "Only if these children are lost for ever, do their work by hand, and mark it as done."
+                                + " A child that returns still does that work itself")
                 .by(
                         Advice.TOOK_EFFECT,
                         command(

@@ -12,9 +12,9 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a branch's row keeps about retried calls, children and operators. A usual branch has no notes. They are stored as lines
- * with a name, a space and a value. Not thread-safe: each read of the row gives a new object, which is changed and
- * stored while the row is locked.
+ * What a branch's row keeps about retried calls, children and operators. A usual branch has no notes. They are stored
+ * as lines with a name, a space and a value. Not thread-safe: each read of the row gives a new object, which is changed
+ * and stored while the row is locked.
  */
 public final class BranchNotes {
     /** With default settings, that many retries take one or two minutes. */
@@ -64,7 +64,10 @@ public final class BranchNotes {
     /** Whether an operator has given the try's answer, and no participant has read it yet. */
     public boolean isUnchecked;
 
-    /** Whether {@link ChildTable} has children of this branch. If so, the row stays due after its end, and is not deleted. */
+    /**
+     * Whether {@link ChildTable} has children of this branch. If so, the row stays due after its end, and is not
+     * deleted.
+     */
     public boolean hasChildren;
 
     public static BranchNotes read(byte @Nullable [] stored) {

@@ -139,8 +139,8 @@ public final class TccGuardTable {
     }
 
     /**
-     * Gives the row that state, if the same coordinator has tried the branch with the same values, and it has no children. In all other cases,
-     * {@link TccGuardRow#admit} must decide.
+     * Gives the row that state, if the same coordinator has tried the branch with the same values, and it has no
+     * children. In all other cases, {@link TccGuardRow#admit} must decide.
      *
      * @param readsResult false to leave the columns alone, and return a result without bytes
      * @return the result of the try; empty if the row has not changed
