@@ -21,6 +21,9 @@ import io.coordkit.txn.tcc.internal.table.NotesTable;
 import io.coordkit.txn.tcc.internal.table.RowTransactions;
 import io.coordkit.txn.tcc.internal.table.StoredBranch;
 import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -157,12 +160,36 @@ final class ChildEnds {
     private void store(BranchCall call, List<Answer> all, String problem) {
         BranchKey key = BranchKey.of(call);
         try {
-            rows.change(key, sql -> store(sql, key, all, problem));
+            if (!problem.isEmpty()
+                    || !rows.turns()
+                            .run(key.gid(), key.branch(), Duration.ZERO, () -> finish(key, all))
+                            .orElse(false)) {
+                rows.change(key, sql -> store(sql, key, all, problem));
+            }
         } catch (RuntimeException e) {
             log.info(
                     "{}: the answers of its children could not be stored, so they are called again: {}",
                     call,
                     FailureText.of(e));
+        }
+    }
+
+    /** The usual case needs no transaction: if the second step is lost, the sweeper finds no child, and repeats it. */
+    private boolean finish(BranchKey key, List<Answer> all) {
+        return rows.database().call(RowTransactions.AFTER_CONTENTION, sql -> {
+            BranchNotes notes = new BranchNotes();
+            removeAcknowledged(sql, key, all, notes);
+            return parents.finishParent(sql, key, notes);
+        });
+    }
+
+    private void removeAcknowledged(Statements sql, BranchKey key, List<Answer> all, BranchNotes notes)
+            throws SQLException {
+        for (Answer answer : all) {
+            if (answer.problem().isEmpty()) {
+                children.remove(sql, key, answer.child());
+                notes.record(Instant.now().truncatedTo(ChronoUnit.MILLIS), answer.child() + " has acknowledged");
+            }
         }
     }
 
@@ -173,11 +200,7 @@ final class ChildEnds {
             return false;
         }
         BranchNotes notes = parent.notes();
-        for (Answer answer : all) {
-            if (answer.problem().isEmpty() && children.remove(sql, key, answer.child())) {
-                notes.record(parent.now(), answer.child() + " has acknowledged");
-            }
-        }
+        removeAcknowledged(sql, key, all, notes);
         notes.hasChildren = !problem.isEmpty();
         notes.failures = notes.hasChildren ? notes.failures + 1 : 0;
         notes.lastError = LogText.brief(problem);

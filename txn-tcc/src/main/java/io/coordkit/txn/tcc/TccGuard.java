@@ -209,8 +209,9 @@ final class TccGuard<Q, R> {
             Statements.Call<Optional<TccGuardRow>> read,
             TccSteps.End<Q, R> step)
             throws SQLException {
-        Optional<TccGuardTable.Result> usual =
-                table.endTried(local.sql(), call, TccGuardRow.State.after(call.operation()), hasResults());
+        Optional<TccGuardTable.Result> usual = children.orphans().mayExist(call)
+                ? Optional.empty() // the update would not change the row of a parent
+                : table.endTried(local.sql(), call, TccGuardRow.State.after(call.operation()), hasResults());
         if (usual.isPresent()) {
             mustNotRefuse(local, call, step, usable(usual.get()));
             return DONE;

@@ -61,10 +61,7 @@ public record ChildTable(TableState found) {
                 .isPresent();
     }
 
-    /** Returns false if another call has removed the child. */
-    public boolean remove(Statements sql, BranchKey parent, Child child) throws SQLException {
-        return sql.update(
-                        "DELETE FROM " + found.table() + OF_PARENT + " AND branch = ?", parent.values(), child.branch())
-                == 1;
+    public void remove(Statements sql, BranchKey parent, Child child) throws SQLException {
+        sql.update("DELETE FROM " + found.table() + OF_PARENT + " AND branch = ?", parent.values(), child.branch());
     }
 }

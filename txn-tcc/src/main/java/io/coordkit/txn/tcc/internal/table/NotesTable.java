@@ -50,9 +50,24 @@ public record NotesTable(TccGuardColumns layout) {
 
     /** Notes in the row of a running try, which has no other notes yet, that the branch has children. */
     public void markParent(Statements sql, BranchKey key) throws SQLException {
+        set(sql, key, "notes = ?", onlyChildren());
+    }
+
+    /** Replaces the notes of an ended parent, and takes it off the sweeper's list. Returns false if it has further notes. */
+    public boolean finishParent(Statements sql, BranchKey key, BranchNotes notes) throws SQLException {
+        return sql.update(
+                        "UPDATE " + layout.table() + " SET notes = ?, due_ms = NULL" + TccGuardTable.ONE
+                                + " AND notes = ?",
+                        notes.toBytes(),
+                        key.values(),
+                        onlyChildren())
+                == 1;
+    }
+
+    private static byte[] onlyChildren() {
         BranchNotes notes = new BranchNotes();
         notes.hasChildren = true;
-        set(sql, key, "notes = ?", notes.toBytes());
+        return notes.toBytes();
     }
 
     /** Gives a locked branch the decision of its log. The caller then stores the notes. */
