@@ -25,6 +25,7 @@ import io.coordkit.txn.TryFailedException;
 import io.coordkit.txn.TxnAbortedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.internal.CallFailedException;
+import io.coordkit.txn.internal.ChildFailedException;
 import io.coordkit.txn.internal.ClosingException;
 import io.coordkit.txn.internal.OtherWorkException;
 import io.coordkit.txn.spi.TransactionalLog.WorkFailedException;
@@ -67,6 +68,7 @@ class CoordExceptionTest {
                     catchThrowableOfType(TxnAbortedException.class, new Outcome.Aborted<>("g1", "no")::orElseThrow),
                     REFUSED),
             Map.entry(new CallFailedException("CONFIRM failed", new IOException("full")), OUTCOME_UNKNOWN),
+            Map.entry(new ChildFailedException("supplier", "no answer"), OUTCOME_UNKNOWN),
             Map.entry(new ClosingException("g1", "participant", null), OUTCOME_UNKNOWN),
             Map.entry(new OtherWorkException("g1", "in another database"), REFUSED),
             Map.entry(new ReusedGidException("g1", "other requests", null), REFUSED),

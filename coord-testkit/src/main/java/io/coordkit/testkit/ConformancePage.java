@@ -34,6 +34,7 @@ final class ConformancePage {
             Map.entry("TxnLog", "Transaction logs"),
             Map.entry("Participant", "TCC participants"),
             Map.entry("Outside", "TCC participants with external calls"),
+            Map.entry("Chain", "TCC participants that call children"),
             Map.entry("SagaParticipant", "Saga participants"),
             Map.entry("Coordinator", "Coordinators of TCC and two-phase commit"),
             Map.entry("Call", "Calls inside a TCC transaction"),
