@@ -33,6 +33,8 @@ class BankTest {
     void printsWhatTheGuideShows(@TempDir Path folder) throws IOException {
         SqlServer server = Servers.shared().mariaDb();
         List<String> arguments = new ArrayList<>(List.of("--spring.config.name=bank"));
+        // Connector/J reports MariaDB as MySQL 5.5.
+        arguments.add("--spring.jpa.properties.hibernate.dialect=org.hibernate.dialect.MariaDBDialect");
         for (String name : List.of("north", "south")) {
             String url = server.createDatabase("bank_" + name);
             arguments.add("--bank." + name + ".jdbc-url=" + url);
