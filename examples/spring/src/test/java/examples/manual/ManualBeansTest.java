@@ -28,21 +28,22 @@ import org.springframework.util.StringUtils;
 @Tag("slow")
 class ManualBeansTest extends SpringTestExample {
     private static final Path DOCS = Path.of("../../docs");
+    private static final String SPRING_PAGES = "spring-(?!two-phase).*";
     private static final Pattern BEAN = Pattern.compile(
             "(?m)^ *@(?:Bean|Service|Component|Configuration|Participant)\\b.*\n.*? (\\w+)(?:\\(| \\{)");
 
     @Test
     void beansOfTheSpringPages_startTogether(@Autowired ApplicationContext context) throws IOException {
-        assertThat(beansInPages("spring-.*"))
+        assertThat(beansInPages(SPRING_PAGES))
                 .isNotEmpty()
                 .doesNotHaveDuplicates()
                 .allMatch(context::containsBean);
     }
 
-    /** These beans need Kafka or MyBatis-Plus, so other modules compile them. */
+    /** These beans need Kafka, MyBatis-Plus or a second database, so other programs compile them. */
     @Test
     void beansOfOtherPages_haveOtherNames(@Autowired ApplicationContext context) throws IOException {
-        assertThat(beansInPages("(?!spring-).*"))
+        assertThat(beansInPages("(?!" + SPRING_PAGES + ").*"))
                 .isNotEmpty()
                 .doesNotHaveDuplicates()
                 .noneMatch(context::containsBean);
