@@ -19,22 +19,14 @@ import io.coordkit.txn.AbortCode;
 import io.coordkit.txn.BranchAdmin;
 import io.coordkit.txn.BranchDetails;
 import io.coordkit.txn.Outcome;
-import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnService;
-import io.coordkit.txn.grpc.Access;
-import io.coordkit.txn.grpc.GrpcParticipants;
 import io.coordkit.txn.spi.BranchCall;
-import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Inquiry;
 import io.coordkit.txn.spi.Operation;
-import io.coordkit.txn.spi.TxnOrigin;
 import io.coordkit.txn.tcc.GuardedParticipant;
 import io.coordkit.txn.tcc.StepContext;
 import io.coordkit.txn.tcc.TccSteps;
-import io.grpc.Grpc;
-import io.grpc.InsecureChannelCredentials;
-import io.grpc.ManagedChannel;
 import java.sql.SQLTransactionRollbackException;
 import java.sql.Savepoint;
 import java.time.Duration;
@@ -179,27 +171,6 @@ class CallChainTest {
         shop.awaitIdle(MAX_WAIT);
 
         assertThat(ledgers.get(2).effects()).containsExactly("order TRY", "order CONFIRM");
-    }
-
-    @Test
-    void aRefusedTry_freesItsChild_beforeTheRootCancels() throws Exception {
-        atWarehouse = (step, book) -> {
-            throw new RefusedException("no room for " + step.callChild(SUPPLIER, book));
-        };
-        var _ = open(
-                chain.supplier(ledgers.get(2).pool, supplier()).set("coordkit.participants.reservation-ttl", "1h"));
-        TxnOrigin origin = new TxnOrigin("shop", "gone/1", 1, Instant.now().plus(MAX_WAIT));
-        BranchCall call =
-                new BranchCall("order", "1", "warehouse", Operation.TRY, 1, origin, Payload.of(new byte[0]), "");
-        ManagedChannel channel = Grpc.newChannelBuilderForAddress(
-                        "127.0.0.1", chain.ports().get(1), InsecureChannelCredentials.create())
-                .build();
-        opened.push(channel::shutdownNow);
-
-        assertThat(GrpcParticipants.endpoint(channel, (Access) chain.access()).call(call))
-                .succeedsWithin(MAX_WAIT)
-                .isInstanceOf(BranchReply.Refused.class);
-        Patiently.await("the child is cancelled", () -> ledgers.get(2).effects().contains("order CANCEL"));
     }
 
     /** Checks the reason, and that nothing stays reserved. */

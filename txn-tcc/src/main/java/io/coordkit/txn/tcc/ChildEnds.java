@@ -48,7 +48,6 @@ final class ChildEnds {
 
     private final CallChains chains;
     private final Scheduler scheduler;
-
     private final RowTransactions rows;
     private final NotesTable parents;
     private final ChildTable children;
@@ -69,7 +68,6 @@ final class ChildEnds {
             Orphans orphans) {
         this.chains = runtime.chains();
         this.scheduler = runtime.scheduler();
-
         this.rows = rows;
         this.parents = parents;
         this.children = children;
@@ -86,7 +84,7 @@ final class ChildEnds {
                 return forward(call);
             }
             boolean isOpen = call.operation() == Operation.TRY && !(reply.reply() instanceof BranchReply.Refused);
-            return isOpen
+            return isOpen || !orphans.mayExist(call)
                     ? CompletableFuture.completedFuture(reply)
                     : orphans.free(call, List.of()).thenApply(_ -> reply);
         });
@@ -174,7 +172,10 @@ final class ChildEnds {
         }
     }
 
-    /** The usual case needs no transaction: if the second step is lost, the sweeper finds no child, and repeats it. */
+    /**
+     * Stores that all children have acknowledged. This needs no transaction: after a crash between its statements, the
+     * parent is still due, and the sweeper finishes it. Returns false if the parent has further notes.
+     */
     private boolean finish(BranchKey key, List<Answer> all) {
         return rows.database().call(RowTransactions.AFTER_CONTENTION, sql -> {
             BranchNotes notes = new BranchNotes();

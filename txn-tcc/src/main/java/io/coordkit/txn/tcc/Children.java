@@ -18,6 +18,7 @@ import java.util.List;
  *   <li>{@link ChildCalls} sends the child's try, and records the child in the transaction of the parent's try.
  *   <li>{@link ChildEnds} passes the parent's confirm or cancel on, after that has committed.
  *   <li>{@link ChildInquiries} answers children that have heard nothing, above all those of rolled-back tries.
+ *   <li>{@link Orphans} cancels the children of rolled-back tries before they ask.
  * </ul>
  *
  * @param name the participant's own name
@@ -60,7 +61,7 @@ record Children(
                 recorded.removeLast();
             }
         } catch (SQLException e) {
-            throw new CallFailedException(parent + " cannot call a child", e);
+            throw new CallFailedException(parent + " failed before it called a child", e);
         }
     }
 

@@ -71,7 +71,6 @@ final class GuardedBranches implements ParticipantBranches {
                 rows, layout, GuardedParticipant.class, name, codecs.settledResults(), Optional.of(tables.children()));
         this.notes = new NotesTable(layout);
         this.children = Children.open(runtime, rows, notes, tables.children());
-
         this.guard = new TccGuard<>(
                 entry,
                 new TccGuardTable(layout, name, runtime.ttl(), runtime.retention()),

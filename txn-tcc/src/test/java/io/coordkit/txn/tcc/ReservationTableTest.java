@@ -6,8 +6,11 @@ import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.internal.sql.TableCatalog;
 import io.coordkit.internal.sql.TableState;
+import io.coordkit.txn.tcc.internal.table.BranchKey;
+import io.coordkit.txn.tcc.internal.table.NotesTable;
 import io.coordkit.txn.tcc.internal.table.TccGuardColumns;
 import io.coordkit.txn.tcc.internal.table.TccGuardTable;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -47,6 +50,27 @@ class ReservationTableTest {
                         .containsIgnoringCase("ix_coordkit_tcc_guard_due")
                         .containsPattern("scanCount: [1-3]\\b");
             }
+        });
+    }
+
+    @Test
+    void thePurge_keepsAParentThatWaitsForItsChild() throws Exception {
+        Jdbi.create("jdbc:h2:mem:" + UUID.randomUUID()).useHandle(handle -> {
+            Statements sql = Statements.on(handle.getConnection());
+            QualifiedTable guard =
+                    TableCatalog.of(sql, Optional.empty()).create(sql, TccGuardTable.NAME, GuardedParticipant.class);
+            handle.execute("INSERT INTO coordkit_tcc_guard SELECT 'gid-' || x, '1', 'stock', 2, 1, '', NULL, 'home',"
+                    + " 'first/1', 0, NULL, 0, 1, x, NULL, NULL, NULL FROM SYSTEM_RANGE(1, 3)");
+            TccGuardColumns layout =
+                    new TccGuardColumns(sql.dialect(), TableState.read(sql, guard, GuardedParticipant.class));
+            new NotesTable(layout).markParent(sql, new BranchKey("gid-2", "1"));
+
+            assertThat(new ReservationTable(layout, "stock").purge(sql, Duration.ofDays(1), 10))
+                    .isEqualTo(2);
+            assertThat(handle.select("SELECT gid FROM coordkit_tcc_guard")
+                            .mapTo(String.class)
+                            .list())
+                    .containsExactly("gid-2");
         });
     }
 }

@@ -129,11 +129,10 @@ final class BankProcess {
                 pool(args[4], SHORT_TIMEOUT),
                 args[0],
                 BROKER,
-                (step, request) -> {
+                ParentService.trying((step, request) -> {
                     String[] bankAndCredit = request.split(" ", 2);
                     return step.callChild(ParticipantType.of(bankAndCredit[0], Codec.text()), bankAndCredit[1]);
-                },
-                (_, _, _) -> {},
+                }),
                 banks,
                 Map.of("default", LogInquiries.on(log)));
     }

@@ -32,11 +32,10 @@ abstract class ChainCases extends ChainContract {
                 pool,
                 "only",
                 ParticipantType.of("parent", Codec.text()),
-                (step, _) -> {
+                ParentService.trying((step, _) -> {
                     onTry.accept(request -> step.callChild(CHILD, request));
                     return null;
-                },
-                (_, _, _) -> {},
+                }),
                 Map.of("child", child),
                 Map.of("home", root));
         return new Parent(service, service.tcc().inquiries());

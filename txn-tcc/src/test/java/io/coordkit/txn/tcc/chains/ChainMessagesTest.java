@@ -163,11 +163,13 @@ class ChainMessagesTest {
                 parentDb,
                 "only",
                 PARENT,
-                (step, order) -> {
-                    step.callChild(CHILD, order);
-                    return enter(step);
-                },
-                (step, _, _) -> enter(step),
+                TccSteps.of(
+                        (step, order) -> {
+                            step.callChild(CHILD, order);
+                            return enter(step);
+                        },
+                        (step, _, _) -> enter(step),
+                        (step, _, _) -> enter(step)),
                 Map.of("child", unreliable("child", child)),
                 Map.of("default", unreliableLog("parent", () -> decisions)));
         opened.push(parent);

@@ -24,8 +24,7 @@ public record ParentService(BranchEndpoint participant, Tcc tcc) implements Bran
             DataSource logDatabase,
             String coordinator,
             ParticipantType<Q, Void> type,
-            TccSteps.Try<Q, Void> onTry,
-            TccSteps.End<Q, Void> onEnd,
+            TccSteps<Q, Void> steps,
             Map<String, BranchEndpoint> children,
             Map<String, InquiryEndpoint> logs) {
         Map<String, Object> clients = new HashMap<>(children);
@@ -44,13 +43,16 @@ public record ParentService(BranchEndpoint participant, Tcc tcc) implements Bran
                 new ServiceBuilder(database).addSettings(settings, clients).build()));
         Tcc tcc = opener.open(PartKey.TCC);
         try {
-            return new ParentService(
-                    (BranchEndpoint) opener.openParticipant(database, type, TccSteps.of(onTry, onEnd, onEnd), logs),
-                    tcc);
+            return new ParentService((BranchEndpoint) opener.openParticipant(database, type, steps, logs), tcc);
         } catch (RuntimeException e) {
             tcc.close();
             throw e;
         }
+    }
+
+    /** Returns steps whose confirm and cancel do nothing. */
+    public static <Q> TccSteps<Q, Void> trying(TccSteps.Try<Q, Void> onTry) {
+        return TccSteps.of(onTry, (_, _, _) -> {}, (_, _, _) -> {});
     }
 
     @Override

@@ -45,8 +45,7 @@ class SilentChildTest {
                 database,
                 "only",
                 ParticipantType.of("parent", Codec.text()),
-                (step, request) -> step.callChild(CHILD, request),
-                (_, _, _) -> {},
+                ParentService.trying((step, request) -> step.callChild(CHILD, request)),
                 Map.of("child", child),
                 Map.of("home", _ -> new CompletableFuture<>()))) {
             assertThat(reserve(parent, "first", Duration.ofSeconds(3)))
