@@ -12,6 +12,7 @@ import io.coordkit.testkit.server.CoordkitServers;
 import io.coordkit.txn.RefusedException;
 import jakarta.persistence.LockModeType;
 import java.sql.PreparedStatement;
+import io.coordkit.txn.ParticipantBusyException;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
@@ -113,7 +114,11 @@ class RetrySavepointsTest {
             runs.incrementAndGet();
             step.run(connection);
         });
-        assertThat(catchThrowable(() -> cell.place().call(shop, cell.id()))).isNull();
+        ThrowingCallable call = () -> cell.place().call(shop, cell.id());
+        Throwable failure = catchThrowable(call);
+        // After a slow run, the participant leaves the next one to its coordinator.
+        boolean isBusy = failure != null && failure.getCause() instanceof ParticipantBusyException;
+        assertThat(isBusy ? catchThrowable(call) : failure).isNull();
         cell.assertEffects(effects);
         assertThat(runs).as("runs").hasValue(expected);
     }

@@ -8,8 +8,6 @@ import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.server.MariaDbServer;
 import io.coordkit.txn.core.SqlTxnLog;
 import io.coordkit.txn.spi.TxnLog;
-import io.coordkit.txn.tcc.GuardedParticipant;
-import io.coordkit.txn.tcc.TccCoordinator;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -77,15 +75,15 @@ class TwoCoordinatorsTest {
         BankProcess.bank(1, right, BankProcess.MAX_WAIT, ACCOUNTS, log).close();
         leftAccounts = new BankAccounts(Jdbi.create(leftPool), 0);
         rightAccounts = new BankAccounts(Jdbi.create(rightPool), 0);
-        first = child("first", left, right);
-        second = child("second", left, right);
+        first = child("first", "first", left, right);
+        second = child("second", "second", left, right);
         await("both are at work", MAX_WAIT, () -> answered(first) >= TRANSFERS && answered(second) >= TRANSFERS);
     }
 
-    private Child child(String name, String left, String right) {
-        Path out = directory.resolve(name + ".out");
+    private Child child(String name, String gids, String left, String right) {
+        Path out = directory.resolve(gids + ".out");
         String accounts = Integer.toString(ACCOUNTS);
-        return new Child(ChildJvm.start(BankProcess.class, out, name, name, accounts, logUrl, left, right), out);
+        return new Child(ChildJvm.start(BankProcess.class, out, name, gids, accounts, logUrl, left, right), out);
     }
 
     @AfterEach
@@ -108,11 +106,11 @@ class TwoCoordinatorsTest {
         return bank.branches("first-", Instant.EPOCH);
     }
 
-    private boolean isSettled() {
+    private boolean isSettled(String gids) {
         return Stream.of(leftAccounts, rightAccounts)
-                        .noneMatch(bank -> branches(bank).containsValue(BankAccounts.TRIED))
+                        .noneMatch(bank -> bank.branches(gids, Instant.EPOCH).containsValue(BankAccounts.TRIED))
                 && log.unfinished(Integer.MAX_VALUE).stream()
-                        .noneMatch(status -> status.gid().startsWith("first-"));
+                        .noneMatch(status -> status.gid().startsWith(gids));
     }
 
     private void assertNothingIsHalfDone() {
@@ -137,7 +135,7 @@ class TwoCoordinatorsTest {
     void whenOneIsPausedPastItsLease_itChangesNothingOfWhatTheOtherSettled_andWhenItIsKilled_theOtherFinishesTheRest()
             throws Exception {
         first.process().pause();
-        await("the second has finished it", MAX_WAIT, this::isSettled);
+        await("the second has finished it", MAX_WAIT, () -> isSettled("first-"));
         Map<String, Integer> left = branches(leftAccounts);
         Map<String, Integer> right = branches(rightAccounts);
         long before = answered(first);
@@ -148,7 +146,7 @@ class TwoCoordinatorsTest {
 
         first.process().kill9();
         long killed = System.nanoTime();
-        await("the second has finished the rest", MAX_WAIT, this::isSettled);
+        await("the second has finished the rest", MAX_WAIT, () -> isSettled("first-"));
         System.out.printf(
                 "Killed: settled by the other after %d ms, with leases of %d ms%n",
                 (System.nanoTime() - killed) / 1_000_000, BankProcess.LEASE.toMillis());
@@ -158,27 +156,13 @@ class TwoCoordinatorsTest {
         assertBalanced();
     }
 
-    /** Stops the second process too, lets a third one finish, and checks the sum. */
+    /** Stops the second process too, lets a third one with its name finish, and checks the sum. */
     private void assertBalanced() throws Exception {
         second.process().kill9();
-        String left = leftPool.getJdbcUrl();
-        String right = rightPool.getJdbcUrl();
-        try (GuardedParticipant leftBank = BankProcess.bank(0, left, BankProcess.MAX_WAIT, ACCOUNTS, log);
-                GuardedParticipant rightBank = BankProcess.bank(1, right, BankProcess.MAX_WAIT, ACCOUNTS, log);
-                AutoCloseable third = TccCoordinator.builder()
-                        .log(log)
-                        .name("second")
-                        .participant("bank-0", leftBank)
-                        .participant("bank-1", rightBank)
-                        .open()) {
-            assertThat(third).isNotNull();
-            await(
-                    "everything is settled",
-                    MAX_WAIT,
-                    () -> leftBank.reservations(1).isEmpty()
-                            && rightBank.reservations(1).isEmpty()
-                            && log.unfinished(1).isEmpty());
-        }
+        second = child("second", "third", leftPool.getJdbcUrl(), rightPool.getJdbcUrl());
+        second.process().tell("rest");
+        await("the third rests", MAX_WAIT, () -> second.lines().contains("rest"));
+        await("everything is settled", MAX_WAIT, () -> isSettled(""));
         assertThat(leftAccounts.sum("balance") + rightAccounts.sum("balance"))
                 .isEqualTo(2L * ACCOUNTS * BankAccounts.FUNDS);
         for (BankAccounts bank : List.of(leftAccounts, rightAccounts)) {
