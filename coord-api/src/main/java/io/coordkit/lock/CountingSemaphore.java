@@ -7,6 +7,7 @@ import io.coordkit.lock.internal.engine.LockArguments;
 import io.coordkit.lock.internal.engine.LocksInUse;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -73,12 +74,19 @@ public final class CountingSemaphore {
         return LocksInUse.together(this::firstFree, permit -> permit.ifPresent(Permit::close));
     }
 
+    /** A permit that another thread has asked for comes last. A try would only wait for that thread's answer. */
     private Optional<Permit> firstFree() throws InterruptedException {
-        int first = ThreadLocalRandom.current().nextInt(slots.size());
-        for (int i = 0; i < slots.size(); i++) {
-            Optional<Hold> slot = slots.get((first + i) % slots.size()).tryAcquire();
-            if (slot.isPresent()) {
-                return slot.map(this::permit);
+        List<Mutex> order = new ArrayList<>(slots);
+        Collections.rotate(order, ThreadLocalRandom.current().nextInt(slots.size()));
+        for (int i = 0; i < order.size(); i++) {
+            Mutex slot = order.get(i);
+            if (i < slots.size() && HoldMarks.hasWaiters(slot)) {
+                order.add(slot);
+                continue;
+            }
+            Optional<Hold> held = slot.tryAcquire();
+            if (held.isPresent()) {
+                return held.map(this::permit);
             }
         }
         return Optional.empty();

@@ -80,6 +80,17 @@ public interface Candidacy {
     }
 
     /**
+     * Makes the latest grant a lease without a call to the store, and returns true. The client calls this method in
+     * place of {@link #keepFor} if the grant is valid for the whole lease. Must not block.
+     *
+     * <p>Return false unless the store ends the lock by itself one TTL after the request. That is not so if the lock
+     * depends on a session which the client keeps alive. The client then calls {@code keepFor}.
+     */
+    default boolean keepAsGranted() {
+        return false;
+    }
+
+    /**
      * As {@link #keepFor}, for the rest of the minimum time of a lock that its holder has released. Only
      * {@link #abandon} follows this call. A backend overrides it if it can use the knowledge that nobody holds the lock.
      */

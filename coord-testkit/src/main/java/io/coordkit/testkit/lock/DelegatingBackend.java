@@ -257,6 +257,11 @@ final class DelegatingBackend implements LockBackend {
         }
 
         @Override
+        public boolean keepAsGranted() {
+            return candidacy.keepAsGranted();
+        }
+
+        @Override
         public CompletionStage<Optional<String>> poll() {
             if (pollsOmitted) {
                 return Candidacy.super.poll();

@@ -105,6 +105,7 @@ final class RedisMutexRequest extends RedisRequest {
         long sentAt = System.nanoTime();
         String stay = Long.toString(waits ? ttl().toMillis() : 0);
         return runRequest(
+                waits,
                 term -> {
                     firstTerm = firstTerm.isEmpty() ? term : firstTerm;
                     return backend.request(
@@ -151,6 +152,13 @@ final class RedisMutexRequest extends RedisRequest {
 
     private static long number(List<Object> reply, int index) {
         return Long.parseLong(String.valueOf(reply.get(index)));
+    }
+
+    /** Notes the end of the lease, because a reclaim must set it again. */
+    @Override
+    public synchronized boolean keepAsGranted() {
+        leaseEnd = OptionalLong.of(System.nanoTime() + ttl().toNanos());
+        return true;
     }
 
     /** Shortening a lease does not wait for replicas, because that is how a lease with a minimum time is released. */

@@ -60,12 +60,12 @@ final class RedisReadWriteLocks implements ReadWriteBackend {
 
         @Override
         public CompletionStage<Answer> request() {
-            return runRequest(term -> send(true, term), this::answer);
+            return runRequest(true, term -> send(true, term), this::answer);
         }
 
         @Override
         public CompletionStage<Answer> requestOnce() {
-            return runRequest(term -> send(false, term), this::answer);
+            return runRequest(false, term -> send(false, term), this::answer);
         }
 
         private CompletionStage<Result> send(boolean waits, String term) {

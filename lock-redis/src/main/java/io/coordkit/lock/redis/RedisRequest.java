@@ -29,6 +29,9 @@ abstract class RedisRequest implements Candidacy {
     /** Whether Redis may hold a grant for this ID that the replicas have not acknowledged. */
     private volatile boolean mustRelease;
 
+    /** False while each call was a try that Redis has refused. Such a try leaves nothing to release. */
+    private volatile boolean mayBeStored;
+
     /** The grant of the latest answer, or 0 if that answer was not a grant. */
     private volatile long grant;
 
@@ -112,7 +115,7 @@ abstract class RedisRequest implements Candidacy {
     private CompletionStage<Void> leave() {
         backend.wakeups().remove(this);
         backend.renewals().remove(this);
-        return release();
+        return mayBeStored ? release() : CompletableFuture.completedStage(null);
     }
 
     /** Releases the lock in Redis, or leaves its queue. */
@@ -151,13 +154,26 @@ abstract class RedisRequest implements Candidacy {
      *
      * <p>During a grace period, the call fails. It must not say that the lock is busy, or all instances would skip a job.
      *
+     * @param waits whether the script puts the request into the queue of a busy lock
      * @param send runs the script with the current {@link #id} and the given term
      * @param convert turns the script's reply in that term into the answer
      */
     final CompletionStage<Answer> runRequest(
+            boolean waits,
+            Function<String, CompletionStage<Result>> send,
+            BiFunction<List<Object>, String, Answer> convert) {
+        boolean staysStored = mayBeStored || waits;
+        mayBeStored = true;
+        return attempt(send, convert).thenApply(answer -> {
+            mayBeStored = staysStored || answer instanceof Answer.Granted;
+            return answer;
+        });
+    }
+
+    private CompletionStage<Answer> attempt(
             Function<String, CompletionStage<Result>> send, BiFunction<List<Object>, String, Answer> convert) {
         if (mustRelease) {
-            return releaseAndRename().thenCompose(released -> runRequest(send, convert));
+            return releaseAndRename().thenCompose(released -> attempt(send, convert));
         }
         RedisTerms.Term known = backend.terms().of(keys);
         Duration graceLeft = known.graceLeft();
@@ -171,7 +187,7 @@ abstract class RedisRequest implements Candidacy {
         return send.apply(known.id()).thenCompose(result -> {
             if (((Number) result.reply().get(0)).intValue() == OTHER_TERM) {
                 backend.terms().learn(backend.terms().numberOf(keys), result.reply());
-                return runRequest(send, convert);
+                return attempt(send, convert);
             }
             Optional<String> unacknowledged = result.unacknowledged();
             if (unacknowledged.isEmpty()) {

@@ -220,6 +220,11 @@ final class RedlockRequest implements Candidacy {
     }
 
     @Override
+    public boolean keepAsGranted() {
+        return true;
+    }
+
+    @Override
     public CompletionStage<Renewal> keepFor(Duration time) {
         try {
             backend.options().requireLease(time);

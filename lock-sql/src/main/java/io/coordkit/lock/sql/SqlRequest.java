@@ -272,6 +272,11 @@ final class SqlRequest implements Candidacy {
     }
 
     @Override
+    public boolean keepAsGranted() {
+        return true;
+    }
+
+    @Override
     public CompletionStage<Renewal> keepFor(Duration time) {
         long granted = grant;
         long call = leaseCalls.incrementAndGet();

@@ -225,6 +225,10 @@ final class ClientMutex implements Mutex, AsyncAttempt {
         return client.isHeldByThisThread(id);
     }
 
+    boolean hasWaiters() {
+        return client.hasWaiters(id);
+    }
+
     boolean isReadWrite() {
         return id.isReadWrite();
     }

@@ -33,6 +33,11 @@ public final class HoldMarks {
         partsOf(hold).forEach(LockHold::awaitCommit);
     }
 
+    /** Returns whether another caller of the same client has asked for this lock, and would get it first. */
+    public static boolean hasWaiters(Mutex mutex) {
+        return mutex instanceof ClientMutex own && own.hasWaiters();
+    }
+
     /** Returns a new hold, if the current thread has unlocked this lock, but keeps it until its transaction ends. */
     public static Optional<Hold> reenterKept(Mutex mutex) throws InterruptedException {
         return mutex instanceof ClientMutex own ? own.reenterKept() : Optional.empty();

@@ -183,6 +183,12 @@ final class LazyBackend implements LockBackend {
         }
 
         @Override
+        public boolean keepAsGranted() {
+            Candidacy known = real;
+            return known != null && known.keepAsGranted();
+        }
+
+        @Override
         public CompletionStage<Renewal> keepAfterRelease(Duration time) {
             return standing().thenCompose(known -> known.keepAfterRelease(time));
         }

@@ -13,7 +13,8 @@ import java.util.function.Supplier;
 
 /**
  * A request for a lock with a {@link FixedLease}. It first gets the lock with the normal TTL, and then asks the store
- * to keep the lock for the whole lease. If the first answer is lost, the lock is therefore blocked only for one TTL.
+ * to keep the lock for the whole lease. If the first answer is lost, the lock is therefore blocked only for one TTL. A lease
+ * within the TTL needs no second call, if the backend {@linkplain Candidacy#keepAsGranted allows that}.
  *
  * <p>If the lock is released before its minimum time has passed, the store keeps it for the rest of that time. Nobody
  * has the lock then, and no client is needed to end it. If this client still exists at the end, it releases the lock,
@@ -57,6 +58,10 @@ final class LeasedRequest implements Candidacy {
             return CompletableFuture.completedStage(answer);
         }
         long sentAt = timing.now();
+        if (got.validFor().compareTo(lease.atMost()) >= 0 && candidacy.keepAsGranted()) {
+            keepAtLeast(sentAt, lease.atLeast());
+            return CompletableFuture.completedStage(got);
+        }
         return candidacy.keepFor(lease.atMost()).thenApply(renewal -> {
             if (renewal instanceof Renewal.Extended extended) {
                 keepAtLeast(sentAt, lease.atLeast());

@@ -94,6 +94,12 @@ public final class LockEngine {
         return entry != null && entry.isHeldByThisThread();
     }
 
+    /** Returns whether a caller in this client waits for the lock, or for the store's answer. */
+    boolean hasWaiters(LockId id) {
+        LockEntry entry = entries.get(id.lock());
+        return entry != null && entry.drivers().stream().anyMatch(lock -> lock.compute(LockState::hasWaiters));
+    }
+
     void requireOpen() {
         if (closed) {
             throw new IllegalStateException("Lock client is closed");

@@ -122,6 +122,10 @@ final class LockState {
         return true;
     }
 
+    boolean hasWaiters() {
+        return !waiters.isEmpty();
+    }
+
     private boolean isBusy() {
         return holding != null
                 || (!waiters.isEmpty() && next != null && next.isBusy() && lastRelease.busy() == Busy.CERTAIN);
