@@ -4,7 +4,6 @@ import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.admission.FairShares;
 import java.sql.SQLException;
 import java.time.Duration;
-import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
@@ -102,21 +101,6 @@ public final class BudgetPermit implements AutoCloseable {
             isConnected = false;
             budget.endHolding(this);
         }
-    }
-
-    /**
-     * Returns a further permit, for a connection that outlasts this thread's call. Never waits. Empty if the call has no
-     * permit of this budget, or if other calls may need the further one.
-     */
-    public static Optional<BudgetPermit> tryAnother(ConnectionBudget budget) {
-        BudgetPermit mine = CURRENT.get();
-        if (mine == null || mine.budget != budget) {
-            return Optional.empty();
-        }
-        BudgetPermit another = new BudgetPermit(budget, mine.share, 0);
-        another.isHolding = true;
-        another.isConnected = true;
-        return budget.tryAdd(another) ? Optional.of(another) : Optional.empty();
     }
 
     /** Notes that this thread's transaction has got its connection. */

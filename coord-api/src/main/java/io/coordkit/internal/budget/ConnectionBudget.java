@@ -110,24 +110,6 @@ public final class ConnectionBudget {
         return isGranted;
     }
 
-    /** Grants the permit if no call waits, and the usual limits allow it. */
-    boolean tryAdd(BudgetPermit permit) {
-        if (pool == null) {
-            return true;
-        }
-        synchronized (this) {
-            BudgetLimits limits = limits();
-            boolean isFree = waiting.isEmpty()
-                    && used(pool, limits) < limits.usual()
-                    && permit.share.used(limits) < limits.perKind();
-            if (isFree) {
-                permit.since = System.nanoTime();
-                add(permit);
-            }
-            return isFree;
-        }
-    }
-
     private synchronized void grant() {
         if (pool == null || waiting.isEmpty()) {
             return;

@@ -155,8 +155,10 @@ public interface Dialect {
     /** Whether the connection's account may write to the table now. Locks and changes no row. */
     boolean acceptsWrites(Statements sql, QualifiedTable table) throws SQLException;
 
-    /** Whether switching auto-commit on or off takes a round trip that is worth another thread. */
-    boolean sendsAutoCommit();
+    /** Whether no write returns rows, and {@code executeUpdate} takes one round trip less than {@code execute}. */
+    default boolean prefersExecuteUpdate() {
+        return false;
+    }
 
     /** Ends the transaction that may be open on a connection without auto-commit. Commits none of its writes. */
     void endAbandonedTransaction(Connection connection) throws SQLException;

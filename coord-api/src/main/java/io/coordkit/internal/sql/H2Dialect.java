@@ -139,11 +139,6 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
-    public boolean sendsAutoCommit() {
-        return false;
-    }
-
-    @Override
     public String serverVersion(Statements sql) throws SQLException {
         return sql.connection().getMetaData().getDatabaseProductVersion();
     }

@@ -43,6 +43,11 @@ enum MySqlDialect implements Dialect {
     private static final String FLUSH = "innodb_flush_log_at_trx_commit";
     static final String PACKET = "max_allowed_packet";
     private static final String SAFE_UPDATES = "sql_safe_updates";
+    private static final String COMPLETION = "completion_type";
+    /** With several hosts, or inside a wrapper, a driver may change the server between two statements in auto-commit mode. */
+    private static final Pattern ONE_SERVER =
+            Pattern.compile("jdbc:(mysql|mariadb)://[^,/?]*([/?].*)?", Pattern.DOTALL);
+
     private static final String ENGINE_READ_ONLY = "innodb_read_only";
     private static final String SYNC_WAIT = "wsrep_sync_wait";
     private static final String GROUP = "group_replication_group_name";
@@ -177,20 +182,27 @@ enum MySqlDialect implements Dialect {
                 "wsrep_provider",
                 SYNC_WAIT,
                 SAFE_UPDATES,
+                COMPLETION,
                 GROUP,
                 SINGLE_PRIMARY,
                 CONSISTENCY);
         StatementSetting ownWrites =
                 "ON".equalsIgnoreCase(settings.get(SAFE_UPDATES)) ? session(SAFE_UPDATES, 0) : StatementSetting.NONE;
+        // With another completion type, a commit would begin the next transaction, which the pool's next user would
+        // get.
+        boolean starts = "NO_CHAIN".equals(settings.get(COMPLETION))
+                && ONE_SERVER
+                        .matcher(String.valueOf(sql.connection().getMetaData().getURL()))
+                        .matches();
 
         if ("ON".equalsIgnoreCase(settings.get("wsrep_on")) && !"none".equals(settings.get("wsrep_provider"))) {
             boolean lags = (Long.parseLong(settings.getOrDefault(SYNC_WAIT, "0")) & SYNC_ALL) != SYNC_ALL;
             return new ServerTraits(
-                    Cluster.GALERA, lags ? session(SYNC_WAIT, SYNC_ALL) : StatementSetting.NONE, ownWrites);
+                    Cluster.GALERA, lags ? session(SYNC_WAIT, SYNC_ALL) : StatementSetting.NONE, ownWrites, starts);
         }
         return groupOfPrimaries(settings).isPresent()
-                ? new ServerTraits(Cluster.MYSQL_GROUP, freshReadsInGroup(settings), ownWrites)
-                : new ServerTraits(Cluster.NONE, StatementSetting.NONE, ownWrites);
+                ? new ServerTraits(Cluster.MYSQL_GROUP, freshReadsInGroup(settings), ownWrites, starts)
+                : new ServerTraits(Cluster.NONE, StatementSetting.NONE, ownWrites, starts);
     }
 
     /** Returns the group's name. The settings decide, and not the members, because a further primary can join at any time. */
@@ -263,8 +275,8 @@ enum MySqlDialect implements Dialect {
     }
 
     @Override
-    public boolean sendsAutoCommit() {
-        return true;
+    public boolean prefersExecuteUpdate() {
+        return this == MYSQL;
     }
 
     @Override

@@ -183,11 +183,6 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
-    public boolean sendsAutoCommit() {
-        return false;
-    }
-
-    @Override
     public String serverVersion(Statements sql) throws SQLException {
         return sql.one(row -> String.valueOf(row.getString(1)), "SELECT version()");
     }

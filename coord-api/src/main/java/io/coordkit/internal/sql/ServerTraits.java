@@ -7,10 +7,12 @@ package io.coordkit.internal.sql;
  * @param freshReads makes each statement and transaction see all earlier commits, also those of other nodes
  * @param ownWrites lifts limits that would reject Coordkit's own statements. It must not apply to the application's
  *     code
+ * @param startsByStatement whether {@code START TRANSACTION} is safe, and saves the round trips that switch auto-commit
  */
-public record ServerTraits(Cluster cluster, StatementSetting freshReads, StatementSetting ownWrites) {
+public record ServerTraits(
+        Cluster cluster, StatementSetting freshReads, StatementSetting ownWrites, boolean startsByStatement) {
     public static final ServerTraits ORDINARY =
-            new ServerTraits(Cluster.NONE, StatementSetting.NONE, StatementSetting.NONE);
+            new ServerTraits(Cluster.NONE, StatementSetting.NONE, StatementSetting.NONE, false);
 
     public enum Cluster {
         NONE,

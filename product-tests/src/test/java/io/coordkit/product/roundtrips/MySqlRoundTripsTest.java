@@ -20,8 +20,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * Pins the round trips of TCC with two participants whose steps use Jdbi. Before each of their writes, the driver asks
- * MySQL whether the session is read-only. It does not ask MariaDB, so {@link RoundTripsTest} cannot see that.
+ * Pins the round trips of TCC with two participants whose steps use Jdbi. Before each of their writes, the driver would
+ * ask MySQL whether the session is read-only. It does not ask MariaDB, so {@link RoundTripsTest} cannot see that.
  */
 @Tag("conformance")
 class MySqlRoundTripsTest {
@@ -37,15 +37,15 @@ class MySqlRoundTripsTest {
             (step, book, none) -> {});
 
     @ParameterizedTest
-    @CsvSource({"false, true, 25", "true, true, 21", "true, false, 20"})
-    void tccWithJdbi(boolean useLocalSessionState, boolean autoCommit, int expected) throws Exception {
+    @CsvSource({"true, 17", "false, 20"})
+    void tccWithJdbi(boolean autoCommit, int expected) throws Exception {
         String url = Servers.shared()
                 .mySql()
                 .createDatabase("trips_" + UUID.randomUUID().toString().replace('-', '_'));
         Jdbi.create(url).useHandle(db -> db.execute("CREATE TABLE effect (what VARCHAR(100))"));
         try (Wire wire = new Wire(url, autoCommit);
                 HikariDataSource pool = new HikariDataSource()) {
-            pool.setJdbcUrl(wire.uriOf(url) + "&useLocalSessionState=" + useLocalSessionState);
+            pool.setJdbcUrl(wire.uriOf(url));
             pool.setAutoCommit(autoCommit);
             try (Coordkit kit = Coordkit.on(pool)
                     .participant(STOCK, STEPS)

@@ -61,7 +61,6 @@ public final class ConnectionBorrower {
     private final int setSize;
     private final Threads threads = Threads.ofOpener();
     private final ThreadPoolExecutor borrowers = pool("coordkit-sql-borrow", BORROWERS);
-    private final BackgroundReturns returns = new BackgroundReturns(pool("coordkit-sql-return", BORROWERS));
     private final StatementWatchdog watchdog = new StatementWatchdog(threads);
     private volatile @Nullable Dialect dialect;
     private volatile @Nullable ServerTraits traits;
@@ -172,10 +171,6 @@ public final class ConnectionBorrower {
 
     public StatementWatchdog watchdog() {
         return watchdog;
-    }
-
-    BackgroundReturns returns() {
-        return returns;
     }
 
     public Optional<PoolAccount> account() {

@@ -21,7 +21,7 @@ final class ConnectionState {
     private final int timeoutBefore;
     private final int timeout;
     private boolean autoCommitBefore = true;
-    private boolean autoCommit = true;
+    private volatile boolean autoCommit = true;
     private boolean wasReadOnly;
     private boolean readsUncommitted;
     private boolean hidesUncommitted;
@@ -73,6 +73,7 @@ final class ConnectionState {
     private void execute(String sql) throws SQLException {
         if (!sql.isEmpty()) {
             try (Statement statement = connection.createStatement()) {
+                statement.setQueryTimeout(0); // a pool's default for queries must not cancel a commit
                 statement.execute(sql);
             }
         }
@@ -90,8 +91,20 @@ final class ConnectionState {
         return autoCommitBefore;
     }
 
-    boolean hasChangedAutoCommit() {
-        return autoCommit != autoCommitBefore;
+    /** Whether {@code START TRANSACTION} would save switching auto-commit off, and on again. */
+    boolean gainsFromStart() {
+        return autoCommit && traits.startsByStatement();
+    }
+
+    /** Ends the transaction. With auto-commit, drivers reject their own method. */
+    void end(boolean commits) throws SQLException {
+        if (autoCommit) {
+            execute(commits ? "COMMIT" : "ROLLBACK");
+        } else if (commits) {
+            connection.commit();
+        } else {
+            connection.rollback();
+        }
     }
 
     Duration answerLimit() {

@@ -192,7 +192,7 @@ public final class SqlExecutor {
 
     public SqlSession open(Choice choice) throws SQLException {
         if (ofCaller != null) {
-            return connections.prepare(RawConnection.ofCaller(ofCaller), limits).neverInBackground();
+            return connections.prepare(RawConnection.ofCaller(ofCaller), limits);
         }
         SqlSession session = connections.open(choice, reserved(), limits);
         keep(session);
@@ -338,13 +338,9 @@ public final class SqlExecutor {
     }
 
     /**
-     * Returns the reserved connection to the pool, and waits for the connections of ended steps. The executor can still be
-     * used, and {@link #reserve} called again.
+     * Returns the reserved connection to the pool. The executor can still be used, and {@link #reserve} called again.
      */
     public void release() {
-        if (use == ConnectionUse.USER_CODE) {
-            connections.returns().await();
-        }
         Reservation mine = reservation.getAndSet(null);
         if (mine != null) {
             connections.releaseWhilePaused(mine.release());

@@ -1,6 +1,5 @@
 package io.coordkit.jdbc.internal;
 
-import io.coordkit.internal.budget.ConnectionBudget;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.RowUpdate;
 import io.coordkit.internal.sql.SqlFailureKind;
@@ -12,6 +11,7 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -19,7 +19,12 @@ import org.slf4j.LoggerFactory;
 /**
  * One use of a borrowed connection. Outside of {@link #inTransaction}, each statement commits by itself. Statements and
  * commits that run through this class have a timeout on the server; see {@code StatementTimeouts}. Those that run
- * directly on {@link #connection} only have the limit for the answer. Not thread-safe.
+ * directly on {@link #connection} only have the limit for the answer. Not thread-safe, except for
+ * {@link #runForUser} and {@link #mayHaveEnded}.
+ *
+ * <p>On MySQL, a transaction with the application's code begins with {@code START TRANSACTION}, and auto-commit stays on.
+ * If the server ended that transaction, later statements would commit one by one. So as soon as it {@linkplain
+ * #mayHaveEnded may have ended}, auto-commit is switched off before the next statement.
  */
 public final class SqlSession extends LimitedStatements implements AutoCloseable {
     private static final Logger log = LoggerFactory.getLogger(SqlSession.class);
@@ -34,8 +39,10 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
     private boolean hasEnded;
     private boolean runsUserCode;
     private boolean isClosed;
-    private boolean isOfCaller;
-    private @Nullable ConnectionBudget ofBackgroundReturn;
+    /** Whether the transaction of {@code START TRANSACTION} is certainly open. */
+    private volatile boolean isStarted;
+    /** Keeps a statement of another thread from following a deadlock before that is noted. */
+    private final ReentrantLock userStatements = new ReentrantLock();
 
     /** What is known about the connection, from the best to the worst. */
     enum Health {
@@ -70,10 +77,55 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
     /** Runs the application's code in one transaction, which is rolled back unless the work calls {@link #commit}. */
     public <T> T inTransactionOfUser(StatementSetting setting, Call<T> work) throws SQLException {
         runsUserCode = true;
+        isStarted = state.gainsFromStart() && owner.lendsPlainConnections() && setting.equals(StatementSetting.NONE);
         try {
-            return rollingBackUnlessEnded(setting, work);
+            return rollingBackUnlessEnded(setting, () -> {
+                if (isStarted) {
+                    execute("START TRANSACTION");
+                }
+                return work.run();
+            });
         } finally {
+            isStarted = false;
             runsUserCode = false;
+        }
+    }
+
+    /** Call this after a failure, and before anything that might end the transaction unseen. Sends nothing. */
+    public void mayHaveEnded() {
+        isStarted = false;
+    }
+
+    /** As {@link #mayHaveEnded}, for code whose statements do not pass this class. */
+    public void switchAutoCommitOff() throws SQLException {
+        mayHaveEnded();
+        var _ = inTurn(() -> true);
+    }
+
+    @Override
+    public <T> T runForUser(Statement statement, Duration ownLimit, Call<T> call) throws SQLException {
+        return inTurn(() -> super.runForUser(statement, ownLimit, call));
+    }
+
+    private <T> T inTurn(Call<T> call) throws SQLException {
+        if (!state.gainsFromStart()) {
+            return call.run();
+        }
+        userStatements.lock();
+        try {
+            requireMode();
+            return notingFailure(call);
+        } finally {
+            userStatements.unlock();
+        }
+    }
+
+    private <T> T notingFailure(Call<T> call) throws SQLException {
+        try {
+            return call.run();
+        } catch (SQLException | RuntimeException e) {
+            mayHaveEnded();
+            throw e;
         }
     }
 
@@ -101,9 +153,10 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
         Connection connection = connection();
         hasEnded = run(null, () -> {
             connection.clearWarnings();
-            connection.commit();
+            state.end(true);
             return true;
         });
+        isStarted = false;
     }
 
     /**
@@ -125,8 +178,9 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
 
     /** Rolls back what the open transaction has written so far. If that fails, the connection is dropped. */
     public void rollback() {
+        isStarted = false;
         try {
-            connection().rollback();
+            state.end(false);
         } catch (SQLException | RuntimeException e) { // drivers throw both for a lost connection
             notRestored(e);
         }
@@ -145,14 +199,14 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
             throw new SQLException("The connection is lost", "08003");
         }
         state.forOwnStatements(!runsUserCode);
-        state.setAutoCommit(!isInTransaction);
+        state.setAutoCommit(!isInTransaction || (isStarted && state.gainsFromStart()));
     }
 
     @Override
     protected <T> T run(@Nullable Statement statement, Call<T> call) throws SQLException {
         requireMode();
         hasEnded = false;
-        return super.run(statement, call);
+        return notingFailure(() -> super.run(statement, call));
     }
 
     @Override
@@ -193,25 +247,6 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
         keeper = reserved;
     }
 
-    /**
-     * Lets {@link #close} return before the connection is back, if that saves a round trip. No transaction may be open,
-     * because switching auto-commit on would commit it later.
-     */
-    public void mayReturnInBackground(ConnectionBudget budget) {
-        if (!isOfCaller
-                && dialect().sendsAutoCommit()
-                && state.hasChangedAutoCommit()
-                && owner.lendsPlainConnections()) {
-            ofBackgroundReturn = budget;
-        }
-    }
-
-    /** For a connection that its caller uses again as soon as the session is closed. */
-    SqlSession neverInBackground() {
-        isOfCaller = true;
-        return this;
-    }
-
     /** Gives the connection back as it came. */
     @Override
     public void close() {
@@ -220,14 +255,6 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
         }
         isClosed = true;
         owner.watchdog().forget(this);
-        if (ofBackgroundReturn == null) {
-            giveBack();
-        } else {
-            owner.returns().run(ofBackgroundReturn, this::giveBack);
-        }
-    }
-
-    private void giveBack() {
         if (health != Health.BROKEN) {
             try {
                 state.restore();

@@ -18,6 +18,14 @@ final class DriverCalls {
         return type.getPackageName().equals("java.sql");
     }
 
+    static Method method(Class<?> type, String name) {
+        try {
+            return type.getMethod(name);
+        } catch (NoSuchMethodException e) {
+            throw new IllegalArgumentException(e);
+        }
+    }
+
     /** Throws what the driver throws. */
     static @Nullable Object invoke(Object target, Method method, Object @Nullable [] arguments) throws SQLException {
         try {

@@ -36,7 +36,6 @@ public final class LocalTransaction {
     private final List<CommitBlocker.Check> last = new ArrayList<>(1);
     private @Nullable LastWrite lastWrite;
     private boolean isChecked;
-    private volatile boolean hasLateStatements;
     private @Nullable RuntimeException refusal;
 
     /**
@@ -151,6 +150,7 @@ public final class LocalTransaction {
     private boolean beginsAgain() throws SQLException {
         try {
             sql.execute("ROLLBACK");
+            mayHaveEnded();
             return true;
         } catch (SQLException e) {
             if (IN_XA.equals(e.getSQLState())) {
@@ -313,15 +313,21 @@ public final class LocalTransaction {
 
     /** Runs a statement of the application. The caller's own transaction keeps its own limits. */
     <T> T limited(Statement statement, Duration queryTimeout, Statements.Call<T> call) throws SQLException {
-        if (end.isOver()) {
-            hasLateStatements = true;
-        }
         return sql instanceof LimitedStatements limits ? limits.runForUser(statement, queryTimeout, call) : call.run();
     }
 
-    /** Whether a listener has used the connection after the end of the transaction. */
-    boolean hasLateStatements() {
-        return hasLateStatements;
+    /** See {@link SqlSession#mayHaveEnded}. */
+    void mayHaveEnded() {
+        if (sql instanceof SqlSession session) {
+            session.mayHaveEnded();
+        }
+    }
+
+    /** See {@link SqlSession#switchAutoCommitOff}. */
+    void switchAutoCommitOff() throws SQLException {
+        if (sql instanceof SqlSession session) {
+            session.switchAutoCommitOff();
+        }
     }
 
     CommitBlocker blocker() {

@@ -90,9 +90,6 @@ final class NewTransaction<T extends @Nullable Object> implements ApplicationFra
                         use.run(begin(session));
                         return true;
                     }));
-            if (!local().hasLateStatements()) { // restoring auto-commit commits them, which must precede our answer
-                session.mayReturnInBackground(runner.executor.budget());
-            }
             return true;
         });
     }

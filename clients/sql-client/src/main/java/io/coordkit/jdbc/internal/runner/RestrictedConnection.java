@@ -44,6 +44,8 @@ import org.slf4j.LoggerFactory;
 public final class RestrictedConnection {
     private static final Set<String> FORBIDDEN = Set.of("commit", "rollback", "setAutoCommit", "abort");
     private static final Set<String> ENDS_BATCH = Set.of("executeBatch", "executeLargeBatch", "clearBatch");
+    private static final Set<String> WRITES_ROW = Set.of("insertRow", "updateRow", "deleteRow");
+    private static final Method EXECUTE_UPDATE = DriverCalls.method(PreparedStatement.class, "executeUpdate");
     /** The types of objects that use a connection. Subtypes come before their supertypes. */
     private static final List<Class<?>> WRAPPED = List.of(
             CallableStatement.class, PreparedStatement.class, Statement.class, ResultSet.class, DatabaseMetaData.class);
@@ -146,6 +148,13 @@ public final class RestrictedConnection {
                 "Transaction '" + keeper.name() + "' has run out of time, or its coordinator is closing. So its"
                         + " connection was closed during this statement",
                 cause);
+    }
+
+    /** Call this before anything that might end the transaction or write, and is no plain statement. */
+    private void beforeUnusualCall() throws SQLException {
+        if (owner != null) {
+            owner.switchAutoCommitOff();
+        }
     }
 
     /** Runs a call, unless the connection has been taken back. */
@@ -273,6 +282,9 @@ public final class RestrictedConnection {
                 return owner;
             }
             if (showsDriver || SnapshotWatch.isOwnType(type)) {
+                if (!SnapshotWatch.isOwnType(type)) {
+                    beforeUnusualCall();
+                }
                 return ((Wrapper) target).unwrap(type);
             }
             if (!offers(proxy, type)) {
@@ -288,6 +300,9 @@ public final class RestrictedConnection {
         private @Nullable Object kept(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
             String text = WatchedConnection.sql(method, arguments);
             UserSql sql = text == null ? null : keeper.inspect(text);
+            if ((sql != null && !sql.isPlain()) || WRITES_ROW.contains(method.getName())) {
+                beforeUnusualCall();
+            }
             if (target instanceof Connection) {
                 Object answer = call(method, arguments);
                 if (method.getName().equals("rollback")) {
@@ -307,7 +322,7 @@ public final class RestrictedConnection {
             }
             boolean runs = method.getName().startsWith("execute");
             UserSql executed = sql == null ? prepared : sql;
-            CommitBlocker.Call ofDriver = () -> call(method, arguments);
+            CommitBlocker.Call ofDriver = () -> isQuickerAsUpdate(method) ? executeAsUpdate() : call(method, arguments);
             CommitBlocker.Call checked = runs && watched ? () -> keeper.watched(ofDriver) : ofDriver;
             Object answer;
             if (!(target instanceof Statement statement)) {
@@ -325,6 +340,21 @@ public final class RestrictedConnection {
                 keeper.failedCalls.executed(executed.sql);
             }
             return lent(proxy, answer, null);
+        }
+
+        /** Jdbi and MyBatis call {@code execute}, before which Connector/J asks MySQL whether the session is read-only. */
+        private boolean isQuickerAsUpdate(Method method) {
+            return method.getName().equals("execute")
+                    && method.getParameterCount() == 0
+                    && owner != null
+                    && owner.sql().dialect().prefersExecuteUpdate()
+                    && prepared != null
+                    && prepared.isPlainWrite();
+        }
+
+        private boolean executeAsUpdate() throws Throwable {
+            var _ = call(EXECUTE_UPDATE, null);
+            return false; // there is no result set
         }
 
         private @Nullable Object close(Method method, Object @Nullable [] arguments) throws Throwable {
@@ -358,6 +388,9 @@ public final class RestrictedConnection {
                                 .orElse(null)
                         : DriverCalls.invoke(target, method, arguments);
             } catch (SQLException failure) {
+                if (owner != null) {
+                    owner.mayHaveEnded(); // a result set can report a deadlock too
+                }
                 throw keeper.failed(isRevoked ? outOfTime(failure) : failure);
             }
         }

@@ -43,6 +43,16 @@ final class UserSql {
         this.mayEndTransaction = mayEndTransaction;
     }
 
+    boolean isPlain() {
+        return parsed == null;
+    }
+
+    /** Whether this is a single insert, update or delete. */
+    boolean isPlainWrite() {
+        Matcher first = FIRST_WORD.matcher(sql);
+        return isPlain() && first.lookingAt() && first.group("read") == null;
+    }
+
     /** Whether the text may change rows, as a procedure may too. Sends no statement. */
     static boolean mayWrite(String sql, Connection connection) throws SQLException {
         Matcher first = FIRST_WORD.matcher(sql);

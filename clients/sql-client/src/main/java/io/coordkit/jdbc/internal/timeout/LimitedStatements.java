@@ -169,7 +169,7 @@ public class LimitedStatements extends Statements {
      *
      * @param ownLimit the statement's query timeout, or zero. It replaces a shorter limit, unless the data source has set that
      */
-    public final <T> T runForUser(Statement statement, Duration ownLimit, Call<T> call) throws SQLException {
+    public <T> T runForUser(Statement statement, Duration ownLimit, Call<T> call) throws SQLException {
         if (isSetBySource() || ownLimit.compareTo(answerLimit) < 0) {
             return limited(new RunningCall(this, statement, answerLimit), call, StatementTimeouts.ADVICE);
         }
