@@ -29,9 +29,10 @@ test-all: ## run make test, make test-extended and make test-platforms
 	$(MAKE) test-extended
 	$(MAKE) test-platforms
 
+# These modules run for many minutes. If more of them start in a quiet moment, they slow each other down beyond their time limits.
 test-extended: ## run the long tests, the extras on real servers, and the tests with a browser or a proxy
 	scripts/install-test-servers
-	scripts/run-tests -Pextended
+	MODULES_AT_ONCE=$(or $(MODULES_AT_ONCE),3) scripts/run-tests -Pextended
 
 test-jitter: ## run the changed test classes five times with seeded delays, to find races; TESTS=EtcdLatePutTest names the classes
 	scripts/install-test-servers
@@ -81,10 +82,9 @@ coverage: ## run the tests with JaCoCo, and write one report to target/coverage;
 mutations: ## plant mistakes in the core classes with PIT, and count those that the tests detect; SUBJECT=locks runs one subject
 	scripts/mutations $(SUBJECT)
 
-bench: ## run the benchmarks; BENCH=regex selects some
-	scripts/released-jars || echo "Only ReleaseTable needs these jars"
+bench: ## measure the rows of the README; BENCH=regex selects other benchmarks
 	scripts/install-test-servers
-	$(MVN) -q -Dmaven.test.skip=true -Ptests -pl 'benchmarks,!coord-bom' -am compile org.codehaus.mojo:exec-maven-plugin:3.8.1:exec -Dbench='$(or $(BENCH),.*)'
+	$(MVN) -q -Dmaven.test.skip=true -Ptests -pl 'benchmarks,!coord-bom' -am compile org.codehaus.mojo:exec-maven-plugin:3.8.1:exec -Dbench='$(or $(BENCH),ReadmeTable)'
 
 coordctl: ## build tools/coordctl/target/coordctl.zip, the command for operators; see docs/production/coordctl.md
 	$(MVN) -q -Dmaven.test.skip=true -pl tools/coordctl -am package

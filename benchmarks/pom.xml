@@ -123,10 +123,6 @@
     </dependency>
     <dependency>
       <groupId>io.coordkit</groupId>
-      <artifactId>lock-zookeeper</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>io.coordkit</groupId>
       <artifactId>txn-2pc</artifactId>
     </dependency>
     <dependency>
@@ -186,10 +182,6 @@
       </exclusions>
     </dependency>
     <dependency>
-      <groupId>com.h2database</groupId>
-      <artifactId>h2</artifactId>
-    </dependency>
-    <dependency>
       <groupId>me.ahoo.cosid</groupId>
       <artifactId>cosid-core</artifactId>
     </dependency>
@@ -213,10 +205,6 @@
       <artifactId>kafka_2.13</artifactId>
       <version>${kafka.version}</version>
       <scope>runtime</scope>
-    </dependency>
-    <dependency>
-      <groupId>org.apache.curator</groupId>
-      <artifactId>curator-recipes</artifactId>
     </dependency>
     <dependency>
       <groupId>jakarta.transaction</groupId>
@@ -254,10 +242,6 @@
     <dependency>
       <groupId>org.jspecify</groupId>
       <artifactId>jspecify</artifactId>
-    </dependency>
-    <dependency>
-      <groupId>org.openjdk.jmh</groupId>
-      <artifactId>jmh-core</artifactId>
     </dependency>
     <dependency>
       <groupId>org.postgresql</groupId>
@@ -365,22 +349,6 @@
 
   <build>
     <plugins>
-      <plugin>
-        <groupId>org.apache.maven.plugins</groupId>
-        <artifactId>maven-compiler-plugin</artifactId>
-        <configuration>
-          <annotationProcessorPaths combine.children="append">
-            <path>
-              <groupId>org.openjdk.jmh</groupId>
-              <artifactId>jmh-generator-annprocess</artifactId>
-              <version>${jmh.version}</version>
-            </path>
-          </annotationProcessorPaths>
-          <annotationProcessors>
-            <annotationProcessor>org.openjdk.jmh.generators.BenchmarkProcessor</annotationProcessor>
-          </annotationProcessors>
-        </configuration>
-      </plugin>
       <plugin>
         <groupId>org.apache.maven.plugins</groupId>
         <artifactId>maven-dependency-plugin</artifactId>

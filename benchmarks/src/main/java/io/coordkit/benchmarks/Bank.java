@@ -33,8 +33,6 @@ final class Bank implements AutoCloseable {
     private final AtomicLong number = new AtomicLong();
     private final LongAdder transfers = new LongAdder();
 
-    private volatile boolean hasOneProduct;
-
     private Bank(HikariDataSource pool) {
         this.pool = pool;
     }
@@ -58,15 +56,6 @@ final class Bank implements AutoCloseable {
 
     static int anyAccount() {
         return ThreadLocalRandom.current().nextInt(ACCOUNTS);
-    }
-
-    /** From now on, all transfers have the same first account, as orders in a flash sale want the same product. */
-    void sellOneProduct() {
-        hasOneProduct = true;
-    }
-
-    int firstAccount() {
-        return hasOneProduct ? 0 : anyAccount();
     }
 
     DataSource pool() {

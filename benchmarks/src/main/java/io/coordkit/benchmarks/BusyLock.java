@@ -15,7 +15,7 @@ import java.util.stream.Stream;
  * work is a sleep, like a call to another server. Thread-safe.
  */
 final class BusyLock implements Workers {
-    private static final Duration INSIDE = Duration.ofMillis(2);
+    static final Duration INSIDE = Duration.ofMillis(2);
     private static final Duration OUTSIDE = Duration.ofMillis(5);
 
     /** No wait is much longer than a round, because the other clients stop then. */
@@ -58,7 +58,7 @@ final class BusyLock implements Workers {
         };
     }
 
-    private static void work(Duration time) {
+    static void work(Duration time) {
         long end = System.nanoTime() + time.toNanos();
         for (long left = time.toNanos(); left > 0; left = end - System.nanoTime()) {
             LockSupport.parkNanos(left);

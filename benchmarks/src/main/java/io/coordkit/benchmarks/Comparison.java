@@ -47,7 +47,7 @@ record Comparison(String ours, String peers, Ratio ratio, String remark) {
     /** Warms both programs up, and compares their rates in rounds of half a second. */
     static Comparison ofRates(int threads, Workers coordkit, Workers peer, Duration warmUp) throws Exception {
         warmUp(threads, coordkit, peer, warmUp);
-        return ofRounds(threads, coordkit, peer, TransferTable.ROUND);
+        return ofRounds(threads, coordkit, peer, Rounds.LONG_ROUND);
     }
 
     static Comparison ofRounds(int threads, Workers coordkit, Workers peer, Duration round) throws Exception {

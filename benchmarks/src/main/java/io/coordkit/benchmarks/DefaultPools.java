@@ -24,11 +24,6 @@ final class DefaultPools implements AutoCloseable {
         return pool;
     }
 
-    /** Runs the action at the close, before the pools are closed that are open now. */
-    void closeFirst(Runnable action) {
-        closers.push(action);
-    }
-
     @Override
     public void close() {
         closers.forEach(Runnable::run);

@@ -16,7 +16,7 @@ import java.util.List;
 /** Compares Coordkit's locks on etcd with jetcd's {@code Lock}. Every client has a connection of its own. */
 final class EtcdTable implements AutoCloseable {
     private static final long LEASE_SECONDS = 30;
-    static final StreamObserver<LeaseKeepAliveResponse> IGNORED = new StreamObserver<>() {
+    private static final StreamObserver<LeaseKeepAliveResponse> IGNORED = new StreamObserver<>() {
         @Override
         public void onNext(LeaseKeepAliveResponse value) {}
 
@@ -35,29 +35,11 @@ final class EtcdTable implements AutoCloseable {
         address = network.address(server);
     }
 
-    /** Runs all comparisons, which takes about a minute. */
-    static RateTable measure() throws Exception {
-        try (EtcdTable etcd = new EtcdTable(Network.direct())) {
-            return etcd.pairs().measure();
-        }
-    }
-
-    /** Runs the comparisons with ten times as many threads and clients. */
-    static RateTable measureGrowth() throws Exception {
-        try (EtcdTable etcd = new EtcdTable(Network.direct())) {
-            return etcd.pairs().measureGrowth();
-        }
-    }
-
     /** Eighty clients that work inside one lock. */
     static Comparison busyLock(Network network, Duration warmUp) throws Exception {
         try (EtcdTable etcd = new EtcdTable(network)) {
             return BusyLock.compare(80, etcd::coordkit, etcd::jetcdLock, warmUp);
         }
-    }
-
-    private PairTable pairs() {
-        return new PairTable("etcd", this::coordkit, "jetcd", this::jetcdLock, writes());
     }
 
     private Pair coordkit() {
@@ -82,15 +64,6 @@ final class EtcdTable implements AutoCloseable {
             ByteSequence key = locks.lock(bytes("jetcd:" + name), lease).get().getKey();
             held.run();
             locks.unlock(key).get();
-        };
-    }
-
-    private Pair writes() {
-        Client jetcd = jetcd();
-        return (name, held) -> {
-            ByteSequence key = bytes("written:" + name);
-            jetcd.getKVClient().put(key, key).get();
-            jetcd.getKVClient().delete(key).get();
         };
     }
 

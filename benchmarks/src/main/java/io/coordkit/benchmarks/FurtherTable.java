@@ -8,23 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 
-/** The rows that only the manual's page has: the options for MySQL, and the extras. */
+/** The rows that only the manual's page has: further kinds of transaction, and the extras. */
 final class FurtherTable {
-    private static final String TCC = "Local TCC on MySQL, 16 threads";
-    private static final String DEFAULT_POOL = "Coordkit on a default pool";
-
     static final List<Row> ROWS = List.of(
-            new Row("Tcc.Jdbc", TCC, "minimal JDBC", twice(LocalTccTable::besideMinimal, 25)),
-            new Row(
-                    "Tcc.SessionState",
-                    TCC + ", `useLocalSessionState=true`",
-                    DEFAULT_POOL,
-                    twice((network, warmUp) -> LocalTccTable.withLocalSessionState(true, network, warmUp), 10)),
-            new Row(
-                    "Tcc.AutoCommit",
-                    TCC + ", that option and no auto-commit",
-                    DEFAULT_POOL,
-                    twice((network, warmUp) -> LocalTccTable.withLocalSessionState(false, network, warmUp), 10)),
+            new Row("Tcc", "Local TCC on MySQL, 16 threads", "minimal JDBC", twice(LocalTccTable::besideMinimal, 25)),
             new Row(
                     "Chain",
                     "A call chain over gRPC on MySQL, 4 threads",

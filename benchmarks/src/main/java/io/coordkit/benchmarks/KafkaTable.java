@@ -66,7 +66,7 @@ final class KafkaTable {
     }
 
     private static String drain(Bank bank, AsyncDestination topic, boolean hasKeys) throws Exception {
-        new Backlog(bank, hasKeys).add(BACKLOG);
+        Backlog.add(bank, hasKeys, BACKLOG);
         Semaphore acknowledged = new Semaphore(0);
         try (Outbox outbox = SqlOutbox.builder(bank.pool()).open()) {
             long before = HeldLocks.usedMemory();

@@ -24,7 +24,7 @@ record MinimalTransfer(Bank bank, DataSource source) {
 
     private void transfer() throws SQLException {
         String gid = bank.newGid();
-        int[] accounts = {bank.firstAccount(), Bank.anyAccount()};
+        int[] accounts = {Bank.anyAccount(), Bank.anyAccount()};
         for (int branch = 0; branch < accounts.length; branch++) {
             step(TRIED, gid, branch, Bank.TRY, accounts[branch]);
         }

@@ -1,14 +1,12 @@
 package io.coordkit.benchmarks;
 
 import io.coordkit.benchmarks.Rounds.Workers;
-import io.coordkit.lock.Hold;
 import io.coordkit.lock.LockClient;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.Lock;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 
 /** Acquires a lock and releases it. */
 interface Pair {
@@ -19,16 +17,6 @@ interface Pair {
 
     default void of(String name) throws Exception {
         of(name, () -> {});
-    }
-
-    /** Uses the locks of this client. */
-    static Pair of(LockClient locks) {
-        return (name, held) -> {
-            try (Hold hold = locks.mutex(name).acquire(WAIT)) {
-                held.run();
-                hold.check();
-            }
-        };
     }
 
     /** Uses the reentrant locks of this client, whose unlock waits for the store as those of the peers do. */
@@ -50,34 +38,7 @@ interface Pair {
 
     /** Creates a client for each thread. All of them compete for one lock. */
     static Workers contended(int threads, Supplier<Pair> client) {
-        List<Pair> clients = clients(threads, client);
+        List<Pair> clients = Stream.generate(client).limit(threads).toList();
         return thread -> () -> clients.get(thread).of("contended");
-    }
-
-    /** The same, but only those times count when a client gets the lock that another client had before. */
-    static Workers handedOver(int threads, Supplier<Pair> client) {
-        List<Pair> clients = clients(threads, client);
-        AtomicInteger last = new AtomicInteger(-1);
-        return thread -> new Rounds.Work() {
-            private boolean fromAnother;
-
-            @Override
-            public void once() throws Exception {
-                clients.get(thread).of("handed over", () -> fromAnother = last.getAndSet(thread) != thread);
-            }
-
-            @Override
-            public boolean counts() {
-                return fromAnother;
-            }
-        };
-    }
-
-    private static List<Pair> clients(int threads, Supplier<Pair> client) {
-        List<Pair> clients = new ArrayList<>();
-        for (int i = 0; i < threads; i++) {
-            clients.add(client.get());
-        }
-        return clients;
     }
 }

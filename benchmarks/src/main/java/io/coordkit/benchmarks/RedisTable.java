@@ -4,67 +4,20 @@ import io.coordkit.benchmarks.Rounds.Workers;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.redlock.RedlockLocks;
 import java.time.Duration;
-import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
-import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import org.redisson.api.RLock;
 import org.redisson.api.RedissonClient;
-import org.springframework.integration.redis.util.RedisLockRegistry.RedisLockType;
 
-/**
- * Compares the locks that users can take on Redis, by the number of acquires and releases per second. The column "bare"
- * does only the work that no lock can avoid in that row; see {@link RedisPeers}.
- */
+/** Compares reentrant locks on Redis and Redlock with their peers, by the number of acquires and releases per second. */
 final class RedisTable {
     private static final int CONTENDERS = 8;
 
-    private final Map<String, Map<String, Double>> rows = new LinkedHashMap<>();
-
-    /** Runs all comparisons, which takes about three minutes. */
-    static RedisTable measure() throws Exception {
-        RedisTable table = new RedisTable();
-        try (RedisPeers peers = new RedisPeers(Network.direct())) {
-            Map<String, Pair> each = new LinkedHashMap<>();
-            each.put("Lettuce", peers.coordkitOverLettuce());
-            each.put("Redisson", peers.coordkitOverRedisson());
-            each.put("RLock", peers.rLock());
-            each.put("Spring", peers.springIntegration());
-            each.put("bare", peers.bareScripts());
-            Rounds.warmUp(2, workers(each, Pair::ownNames), TimeUnit.SECONDS.toNanos(4));
-            for (int threads : new int[] {1, 8, 64}) {
-                table.rows.put(
-                        "own names, " + threads + " threads", Rounds.compare(threads, workers(each, Pair::ownNames)));
-            }
-            Map<String, Workers> threads = workers(each, pair -> thread -> () -> pair.of("hot"));
-            Pair local = RedisPeers.fairLocalLock();
-            threads.put("bare", Pair.handedOver(CONTENDERS, () -> local));
-            table.rows.put("one name, 8 threads", Rounds.compare(CONTENDERS, threads));
-            Map<String, Workers> clients = new LinkedHashMap<>();
-            clients.put("Lettuce", Pair.contended(CONTENDERS, peers::coordkitOverLettuce));
-            clients.put("Redisson", Pair.contended(CONTENDERS, peers::coordkitOverRedisson));
-            clients.put("RLock", Pair.contended(CONTENDERS, peers::rLock));
-            clients.put("Spring", Pair.contended(CONTENDERS, peers::springIntegration));
-            clients.put("bare", peers.bareMessages(CONTENDERS));
-            // No other row uses the code with which clients wait for each other.
-            Rounds.warmUp(CONTENDERS, clients, TimeUnit.SECONDS.toNanos(5));
-            table.rows.put("one name, 8 clients", Rounds.compare(CONTENDERS, clients));
-            each.put("Lettuce", Pair.reentrant(peers.locksOverLettuce()));
-            each.put("Redisson", Pair.reentrant(peers.locksOverRedisson()));
-            Rounds.warmUp(2, workers(each, Pair::ownNames), TimeUnit.SECONDS.toNanos(1));
-            for (int count : new int[] {1, 8}) {
-                table.rows.put(
-                        "reentrant, " + count + " threads", Rounds.compare(count, workers(each, Pair::ownNames)));
-            }
-        }
-        return table;
-    }
+    private RedisTable() {}
 
     /** Spring's lock has its default type, which sends no messages. */
     static Comparison besideSpring(Network network, Duration warmUp) throws Exception {
-        return beside(peers -> peers.springIntegration(RedisLockType.SPIN_LOCK), network, warmUp);
+        return beside(RedisPeers::springIntegration, network, warmUp);
     }
 
     static Comparison besideRLock(Network network, Duration warmUp) throws Exception {
@@ -109,30 +62,5 @@ final class RedisTable {
             locks.mutex("first").acquire(Duration.ofMinutes(1)).close(); // new servers do not vote for 30 s
             return Comparison.ofOwnLocks(CONTENDERS, Pair.reentrant(locks), redisson, warmUp);
         }
-    }
-
-    private static Map<String, Workers> workers(Map<String, Pair> pairs, Function<Pair, Workers> work) {
-        Map<String, Workers> all = new LinkedHashMap<>();
-        pairs.forEach((name, pair) -> all.put(name, work.apply(pair)));
-        return all;
-    }
-
-    void print() {
-        System.out.printf(
-                "%n%-24s %10s %10s %10s %10s %10s %9s %9s%n",
-                "Redis, pairs per second", "Lettuce", "Redisson", "RLock", "Spring", "bare", "x RLock", "x bare");
-        rows.forEach((row, results) -> {
-            StringBuilder line = new StringBuilder(String.format("%-24s", row));
-            for (String peer : List.of("Lettuce", "Redisson", "RLock", "Spring", "bare")) {
-                line.append(String.format(Locale.ROOT, " %10.0f", results.get(peer)));
-            }
-            line.append(ratio(results, "RLock")).append(ratio(results, "bare"));
-            System.out.println(line);
-        });
-    }
-
-    private static String ratio(Map<String, Double> results, String peer) {
-        return String.format(
-                Locale.ROOT, " %9.2f", results.getOrDefault("Lettuce", 0.0) / results.getOrDefault(peer, 0.0));
     }
 }

@@ -20,6 +20,9 @@ final class Rounds {
     static final int ROUNDS = 11;
     static final Duration USUAL_ROUND = Duration.ofMillis(250);
 
+    /** With many threads, one transfer takes so long that the end of a shorter round would distort the rate. */
+    static final Duration LONG_ROUND = Duration.ofMillis(500);
+
     private static final long WARM_UP_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
 
     private static final int PERCENT = Integer.getInteger("percent", 100);
@@ -35,11 +38,6 @@ final class Rounds {
     interface Work {
         void once() throws Exception;
 
-        /** Whether the last time counts. */
-        default boolean counts() {
-            return true;
-        }
-
         /** Waits for the work that still runs in the background at the end of a round. The wait is part of the round. */
         default void finish() throws Exception {}
     }
@@ -49,23 +47,7 @@ final class Rounds {
         Work of(int thread);
     }
 
-    /**
-     * Returns how often per second each implementation has done its work, all threads together.
-     *
-     * @param implementations the implementations by name
-     */
-    static Map<String, Double> compare(int threads, Map<String, Workers> implementations) throws Exception {
-        Map<String, Double> medians = new LinkedHashMap<>();
-        rates(threads, implementations).forEach((name, perSecond) -> medians.put(name, median(perSecond)));
-        return medians;
-    }
-
-    /** As {@link #compare}, but returns the results of all rounds, in their order. */
-    static Map<String, List<Double>> rates(int threads, Map<String, Workers> implementations) throws Exception {
-        return rates(threads, implementations, USUAL_ROUND);
-    }
-
-    /** The same with rounds of the given length. */
+    /** Returns how often per second each implementation has done its work in each round, all threads together. */
     static Map<String, List<Double>> rates(int threads, Map<String, Workers> implementations, Duration length)
             throws Exception {
         Map<String, List<Double>> results = new LinkedHashMap<>();
@@ -109,9 +91,7 @@ final class Rounds {
                     long end = System.nanoTime() + nanos;
                     while (System.nanoTime() - end < 0) {
                         work.once();
-                        if (work.counts()) {
-                            done.increment();
-                        }
+                        done.increment();
                     }
                     work.finish();
                 } catch (Exception e) {

@@ -67,10 +67,6 @@ final class SagaTransfer implements AutoCloseable {
         }
     }
 
-    SagaTransfer(Bank bank) {
-        this(bank, CoordObserver.NONE);
-    }
-
     SagaTransfer(Bank bank, CoordObserver observer) {
         this(
                 bank,

@@ -42,8 +42,7 @@ final class SeataTable {
                 Bank theirs = Bank.create(network.createDatabase(database, "seata"));
                 SeataServer server = SeataServer.start(directory, network.createDatabase(database, "seata"));
                 SeataTransfer seata = new SeataTransfer(theirs, server);
-                GrpcLinks grpc = new GrpcLinks();
-                TccTransfer coordkit = new TccTransfer(ours, ours.pool(), TccTransfer.LEASE, grpc::link)) {
+                TccTransfer coordkit = TccTransfer.overGrpc(ours)) {
             Comparison.warmUp(THREADS, coordkit.workers(), seata.workers(), WARM_UP);
             Comparison result = Comparison.ofRounds(THREADS, coordkit.workers(), seata.workers(), LONG_ROUND);
             ours.checkBalances();

@@ -45,7 +45,7 @@ final class SeataTransfer implements AutoCloseable {
     private void transfer() throws TransactionException {
         GlobalTransaction transaction = GlobalTransactionContext.createNew();
         transaction.begin(TIMEOUT_MILLIS);
-        boolean tried = participants.tryFrom(null, bank.firstAccount()) && participants.tryTo(null, Bank.anyAccount());
+        boolean tried = participants.tryFrom(null, Bank.anyAccount()) && participants.tryTo(null, Bank.anyAccount());
         transaction.commit();
         if (!tried || transaction.getLocalStatus() != GlobalStatus.Committed) {
             throw new IllegalStateException("Not committed: " + transaction.getLocalStatus());

@@ -1,89 +1,77 @@
 package io.coordkit.benchmarks;
 
-import static java.nio.charset.StandardCharsets.US_ASCII;
-
+import io.coordkit.Coordkit;
+import io.coordkit.CoordkitSetup;
 import io.coordkit.benchmarks.Rounds.Workers;
+import io.coordkit.testkit.server.FreePort;
 import io.coordkit.txn.Codec;
-import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
-import io.coordkit.txn.Tcc;
-import io.coordkit.txn.core.LogInquiries;
-import io.coordkit.txn.core.SqlTxnLog;
-import io.coordkit.txn.spi.BranchEndpoint;
-import io.coordkit.txn.spi.InquiryEndpoint;
-import io.coordkit.txn.spi.TxnLog;
-import io.coordkit.txn.tcc.GuardedParticipant;
-import io.coordkit.txn.tcc.TccCoordinator;
+import io.coordkit.txn.grpc.Access;
 import io.coordkit.txn.tcc.TccSteps;
+import java.net.InetAddress;
+import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BiFunction;
-import java.util.function.UnaryOperator;
-import javax.sql.DataSource;
 
 /**
  * The transfer as a transaction of Coordkit, with default settings. The log and the guards of both participants are in
  * the bank's database. A transfer returns when both participants have confirmed. Thread-safe.
  */
 final class TccTransfer implements AutoCloseable {
-    /** The default lease of a coordinator. */
-    static final Duration LEASE = Duration.ofSeconds(10);
-
-    static final BiFunction<String, BranchEndpoint, BranchEndpoint> DIRECTLY = (name, participant) -> participant;
-
-    private static final List<String> PARTICIPANTS = List.of("from", "to");
-    private static final Codec<Integer> ACCOUNT = Codec.of(
-            account -> account.toString().getBytes(US_ASCII), bytes -> Integer.valueOf(new String(bytes, US_ASCII)));
+    private static final List<ParticipantType<String, Void>> PARTICIPANTS =
+            List.of(ParticipantType.of("from", Codec.text()), ParticipantType.of("to", Codec.text()));
+    private static final TccSteps<String, Void> STEPS = TccSteps.of(
+            (step, account) -> {
+                step.handle().execute(Bank.TRY, Integer.valueOf(account));
+                return null;
+            },
+            (step, account, _) -> step.handle().execute(Bank.CONFIRM, Integer.valueOf(account)),
+            (step, account, _) -> step.handle().execute(Bank.CANCEL, Integer.valueOf(account)));
+    private static final Access ACCESS = Access.secret("the-secret-of-the-benchmark");
     private static final Duration MAX_WAIT = Duration.ofSeconds(30);
 
     private final Bank bank;
-    private final List<GuardedParticipant> participants = new ArrayList<>();
-    private final TxnLog log;
-    private final InquiryEndpoint inquiries;
-    private final Tcc tcc;
+    private final Coordkit caller;
+    private final List<Coordkit> services;
 
-    /** Opens participants that the coordinator calls directly. */
-    TccTransfer(Bank bank, DataSource source) {
-        this(bank, source, LEASE, DIRECTLY);
-    }
-
-    /** @param transport returns the endpoint through which the coordinator calls the participant with that name */
-    TccTransfer(
-            Bank bank,
-            DataSource source,
-            Duration lease,
-            BiFunction<String, BranchEndpoint, BranchEndpoint> transport) {
-        this(bank, source, lease, transport, UnaryOperator.identity());
-    }
-
-    /** @param change returns the steps that run in place of the usual ones */
-    TccTransfer(
-            Bank bank,
-            DataSource source,
-            Duration lease,
-            BiFunction<String, BranchEndpoint, BranchEndpoint> transport,
-            UnaryOperator<TccSteps<Integer, Void>> change) {
+    private TccTransfer(Bank bank, CoordkitSetup caller, List<Coordkit> services) {
         this.bank = bank;
-        log = SqlTxnLog.using(source);
-        inquiries = LogInquiries.on(log);
-        TccSteps<Integer, Void> steps = TccSteps.of(
-                (step, account) -> {
-                    step.handle().execute(Bank.TRY, account);
-                    return null;
-                },
-                (step, account, none) -> step.handle().execute(Bank.CONFIRM, account),
-                (step, account, none) -> step.handle().execute(Bank.CANCEL, account));
-        TccCoordinator.Builder builder = TccCoordinator.builder().log(log).lease(lease);
-        for (String name : PARTICIPANTS) {
-            GuardedParticipant participant = GuardedParticipant.on(
-                            source, ParticipantType.of(name, ACCOUNT), change.apply(steps))
-                    .asks("default", inquiries)
+        this.caller = caller.open();
+        this.services = services;
+    }
+
+    /** The coordinator calls the participants directly. */
+    static TccTransfer local(Bank bank) {
+        CoordkitSetup caller = Coordkit.on(bank.pool());
+        PARTICIPANTS.forEach(type -> caller.participant(type, STEPS));
+        return new TccTransfer(bank, caller, List.of());
+    }
+
+    /** Each participant has a gRPC server of its own, on loopback. */
+    static TccTransfer overGrpc(Bank bank) {
+        int port = FreePort.find();
+        CoordkitSetup caller = Coordkit.on(bank.pool()).name("shop").listen(address(port), ACCESS);
+        List<Coordkit> services = new ArrayList<>();
+        for (ParticipantType<String, Void> type : PARTICIPANTS) {
+            Coordkit service = Coordkit.on(bank.pool())
+                    .name(type.name())
+                    .serve(type, STEPS)
+                    .asks("shop", url(port), ACCESS)
+                    .listen(address(0), ACCESS)
                     .open();
-            participants.add(participant);
-            builder.participant(name, transport.apply(name, participant));
+            services.add(service);
+            caller.participant(type, url(service.port()), ACCESS);
         }
-        tcc = builder.open();
+        return new TccTransfer(bank, caller, services);
+    }
+
+    private static InetSocketAddress address(int port) {
+        return new InetSocketAddress(InetAddress.getLoopbackAddress(), port);
+    }
+
+    private static String url(int port) {
+        return "grpc://127.0.0.1:" + port;
     }
 
     Workers workers() {
@@ -91,23 +79,21 @@ final class TccTransfer implements AutoCloseable {
     }
 
     private void transfer() throws InterruptedException {
-        Outcome<Integer> outcome = tcc.begin(bank.newGid())
+        caller.tcc()
+                .begin(bank.newGid())
                 .awaitPhase2(MAX_WAIT)
                 .run(tx -> {
-                    tx.enlist(ParticipantType.of(PARTICIPANTS.get(0), ACCOUNT), bank.firstAccount());
-                    tx.enlist(ParticipantType.of(PARTICIPANTS.get(1), ACCOUNT), Bank.anyAccount());
+                    for (ParticipantType<String, Void> type : PARTICIPANTS) {
+                        tx.enlist(type, String.valueOf(Bank.anyAccount()));
+                    }
                     return PARTICIPANTS.size();
-                });
-        if (!(outcome instanceof Outcome.Committed)) {
-            throw new IllegalStateException("Not committed: " + outcome);
-        }
+                })
+                .orElseThrow();
     }
 
     @Override
     public void close() {
-        tcc.close();
-        participants.forEach(GuardedParticipant::close);
-        inquiries.close();
-        log.close();
+        caller.close();
+        services.forEach(Coordkit::close);
     }
 }
