@@ -182,6 +182,12 @@
       </exclusions>
     </dependency>
     <dependency>
+      <!-- Seata's client asks it whether epoll is available. -->
+      <groupId>io.netty</groupId>
+      <artifactId>netty-transport-classes-epoll</artifactId>
+      <scope>runtime</scope>
+    </dependency>
+    <dependency>
       <groupId>me.ahoo.cosid</groupId>
       <artifactId>cosid-core</artifactId>
     </dependency>

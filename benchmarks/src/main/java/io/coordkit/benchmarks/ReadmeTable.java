@@ -27,7 +27,7 @@ final class ReadmeTable {
                     "Etcd",
                     "etcd, 80 clients that compete for one lock",
                     "jetcd's `Lock`",
-                    twice(EtcdTable::busyLock, 6)),
+                    twice(EtcdTable::busyLock, 30)),
             new Row("Segment", "Segment IDs from MySQL, 1 thread", "CosId", twice(IdTable::segments, 3)),
             new Row("Snowflake", "Snowflake IDs, 1 thread", "CosId", () -> new Results(IdTable.snowflakes(), null)),
             new Row("Seata", "TCC on MySQL, over gRPC, 16 threads", "Seata", SeataTable::withAndWithoutDelay),

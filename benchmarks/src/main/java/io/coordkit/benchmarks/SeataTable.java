@@ -20,7 +20,7 @@ import java.util.logging.LogManager;
  */
 final class SeataTable {
     private static final int THREADS = 16;
-    private static final Duration WARM_UP = Duration.ofSeconds(40);
+    private static final Duration WARM_UP = Duration.ofSeconds(60);
 
     /** With a delay, a transfer takes so long that the end of a shorter round would distort the rate. */
     private static final Duration LONG_ROUND = Duration.ofMillis(750);

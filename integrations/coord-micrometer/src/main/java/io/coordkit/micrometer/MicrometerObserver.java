@@ -53,8 +53,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * and further locks count as {@code other}. No tag contains the ID of a transaction, a fencing token or a lock's
  * holder.
  *
- * <p>The metrics of sagas begin with {@code coordkit.saga}, and those of messages with {@code coordkit.outbox}. The page
- * {@code docs/production/monitoring.md} lists them. Thread-safe.
+ * <p>Thread-safe.
  *
  * <h2>Metrics of sagas and the outbox</h2>
  *

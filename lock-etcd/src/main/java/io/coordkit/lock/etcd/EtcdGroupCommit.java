@@ -26,7 +26,8 @@ import java.util.concurrent.atomic.AtomicInteger;
  * Several changes are sent as one transaction, so that etcd needs fewer calls and forced writes.
  *
  * <ul>
- *   <li>A release first waits a tenth of a millisecond for the next request of this client, unless a waiter is known.
+ *   <li>No caller waits for a release. So a release first waits a tenth of a millisecond for the next request of this
+ *       client.
  *   <li>A request is sent at once. But if two transactions have no answer yet, it waits for the first answer, for at
  *       most one millisecond. Meanwhile, etcd would not write it to the disk either.
  * </ul>
@@ -101,13 +102,7 @@ final class EtcdGroupCommit {
         Change change = new Change(keys, lease, false, revision, baton, new CompletableFuture<>());
         releasing.put(change.queue(), change);
         waiting.add(change);
-        if (inFlight.get() >= MAX_IN_FLIGHT) {
-            sendWithin(MAX_DELAY);
-        } else if (baton.isPresent()) {
-            sendAll();
-        } else {
-            sendWithin(RELEASE_DELAY);
-        }
+        sendWithin(inFlight.get() < MAX_IN_FLIGHT ? RELEASE_DELAY : MAX_DELAY);
         return change.answer().thenAccept(reply -> {});
     }
 
