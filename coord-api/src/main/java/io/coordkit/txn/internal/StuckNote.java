@@ -11,7 +11,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Writes and reads the note that a coordinator stores when it gives up a transaction. An example is {@code branch 1
+ * Writes and reads the note that a coordinator stores about failed calls. An example is {@code branch 1
  * (stock): 9 attempts, last error: disk full; branch 2 (bank): 1 attempts, last HEURISTIC: lost}.
  *
  * <p>Notes are stored, and the tools of release 8 take capitals after "last" for the code of a refusal. So a failure

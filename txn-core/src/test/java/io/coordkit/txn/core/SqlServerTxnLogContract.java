@@ -6,6 +6,8 @@ import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.testkit.server.SqlServer;
 import io.coordkit.testkit.txn.TxnLogContract;
 import io.coordkit.txn.Payload;
+import io.coordkit.txn.core.internal.PlainLogAccess;
+import io.coordkit.txn.core.internal.sql.SqlLogAccess;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.TxnBranch;
 import io.coordkit.txn.spi.TxnLog;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Test;
 
@@ -43,6 +46,31 @@ abstract class SqlServerTxnLogContract extends TxnLogContract {
     @Override
     protected TxnLog openLog() {
         return SqlTxnLog.using(dataSource);
+    }
+
+    /** All releases keep a finished commit that has a note for ever, as one that an operator has ended. */
+    @Test
+    void aNoteAboutFailures_replacesNoMark_andEndsWithItsEpochOrItsTransaction() {
+        TxnLog log = openLog();
+        SqlLogAccess tables = (SqlLogAccess) PlainLogAccess.of(log);
+        String gid = "noted-" + UUID.randomUUID();
+        TxnBranch branch = new TxnBranch("1", "stock", Payload.of(new byte[0]));
+        TxnRecord first =
+                log.decide(new TxnProposal(gid, Decision.COMMIT, log.now().plus(LONG), "gone/1", List.of(branch)));
+        Supplier<String> note = () -> log.status(gid).orElseThrow().note();
+
+        log.needAttention(gid, "given up");
+        tables.noteFailures(first, "late");
+        assertThat(note.get()).isEqualTo("given up");
+
+        TxnRecord second = log.retry(gid, "gone/2").orElseThrow();
+        tables.noteFailures(second, "disk full");
+        tables.noteFailures(first, "late");
+        assertThat(note.get()).isEqualTo("disk full");
+
+        log.finish(List.of(gid));
+        tables.noteFailures(second, "late");
+        assertThat(note.get()).isEmpty();
     }
 
     @Test

@@ -56,6 +56,7 @@ public final class CoordinatorThreads {
     private final ThreadPoolExecutor callThreads = factory.pool("coordkit-txn-call", Integer.MAX_VALUE);
 
     private final Map<String, ShortTaskQueue> calls = new ConcurrentHashMap<>();
+    private final ShortTaskQueue notes;
     private final ApplicationFramework framework = ApplicationFramework.onClassPath();
     private final WorkGate localWork = WorkGate.forCallers("The coordinator");
 
@@ -63,6 +64,7 @@ public final class CoordinatorThreads {
     public CoordinatorThreads(Scheduler scheduler, Duration logTimeout) {
         this.scheduler = scheduler;
         this.logTimeout = logTimeout;
+        this.notes = new ShortTaskQueue(logThreads, 1, scheduler);
     }
 
     public Scheduler scheduler() {
@@ -164,6 +166,11 @@ public final class CoordinatorThreads {
      */
     public void onLogThread(Runnable task) {
         executeUnlessClosed(logThreads, task);
+    }
+
+    /** As {@link #onLogThread}, but runs one task at a time. So the notes about an outage leave room for decisions. */
+    void onNoteThread(Runnable task) {
+        executeUnlessClosed(notes, task);
     }
 
     boolean isClosed() {

@@ -5,7 +5,9 @@ import io.coordkit.internal.logging.Runbook;
 import io.coordkit.observe.CoordEvent;
 import io.coordkit.txn.core.internal.DivergedBranches;
 import io.coordkit.txn.core.internal.participant.CallContext;
+import io.coordkit.txn.core.internal.sql.SqlLogAccess;
 import io.coordkit.txn.internal.BranchIdentity;
+import io.coordkit.txn.internal.FailureDigest;
 import io.coordkit.txn.internal.FailureText;
 import io.coordkit.txn.internal.StuckNote;
 import io.coordkit.txn.internal.TxnCommands;
@@ -24,6 +26,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
@@ -39,6 +42,9 @@ import org.slf4j.LoggerFactory;
  * it confirms that another coordinator has taken over, this second phase stops. A cancel is also refused while the
  * branch is reserved with the request of another run. Any other refusal shows a defect, and is logged as an ERROR. The
  * call is retried after the longest wait of the retry schedule.
+ *
+ * <p><b>Failures.</b> A SQL log gets a note about the failed calls, from the first one on, and again when an error
+ * changes. Other logs get none, because no tool can open a log in files while its coordinator runs.
  *
  * <p><b>Giving up.</b> After a limited number of attempts, the transaction is marked for an operator. This happens at
  * once if a branch has already done the opposite of the decision. Thread-safe.
@@ -67,11 +73,18 @@ final class SecondPhase {
     private final AtomicInteger unanswered;
 
     private final CompletableFuture<Boolean> allAnswered = new CompletableFuture<>();
+    private final boolean ownsEntry;
+    private final AtomicBoolean isNoteDue = new AtomicBoolean();
+
+    /** The {@link FailureDigest} of the stored note. */
+    private volatile String noted = "";
+
     private volatile boolean stopped;
 
     /**
      * @param transaction the decided transaction, with the epoch for the calls
      * @param traceparent the trace in which the transaction began; empty if there is none
+     * @param ownsEntry whether {@code transaction} is the log's entry with all its branches, and belongs to this coordinator
      * @param acknowledged runs once, when every branch has acknowledged
      * @param lost runs if another coordinator has taken over the transaction
      * @param givenUp runs once, when no branch is called any more although not all have acknowledged
@@ -79,12 +92,14 @@ final class SecondPhase {
     SecondPhase(
             TxnRecord transaction,
             String traceparent,
+            boolean ownsEntry,
             CoordinatorRuntime runtime,
             Runnable acknowledged,
             Runnable lost,
             Consumer<SecondPhase> givenUp) {
         this.transaction = transaction;
         this.context = CallContext.here(new LogContext(transaction.gid(), traceparent));
+        this.ownsEntry = ownsEntry;
         this.runtime = runtime;
         this.acknowledged = acknowledged;
         this.lost = lost;
@@ -266,11 +281,32 @@ final class SecondPhase {
         progress.computeIfPresent(branch.id(), (id, before) -> before.after(attempt, done, result));
     }
 
+    private String problems() {
+        return StuckNote.of(progress().stream().map(BranchProgress::details).toList());
+    }
+
+    private void storeFailures(SqlLogAccess tables) {
+        isNoteDue.set(false);
+        String problems = problems();
+        String digest = FailureDigest.of(problems);
+        if (stopped
+                || open.get() == 0
+                || digest.equals(noted)
+                || runtime.threads().isClosed()) {
+            return;
+        }
+        try {
+            tables.noteFailures(transaction, problems);
+            noted = digest;
+        } catch (RuntimeException e) { // the next failed call tries again
+            log.debug("Transaction {}: the log could not store its last error", transaction.gid(), e);
+        }
+    }
+
     /** Marks the transaction for an operator. It stays unfinished. */
     private void giveUp(TxnBranch branch, int attempt, String why) {
         note(branch, attempt, false, why);
-        String problems =
-                StuckNote.of(progress().stream().map(BranchProgress::details).toList());
+        String problems = problems();
         log.error(
                 "Transaction {} branch {} ({}): {} is given up after attempt {}: {}. The decision stands and is kept in"
                         + " the log. {}. {}",
@@ -333,6 +369,9 @@ final class SecondPhase {
             return;
         }
         progress.computeIfPresent(branch.id(), (id, before) -> before.repeatedAt(runtime.nanoTime() + delay.toNanos()));
+        if (ownsEntry && runtime.log().access() instanceof SqlLogAccess tables && !isNoteDue.getAndSet(true)) {
+            runtime.threads().onNoteThread(() -> storeFailures(tables));
+        }
         runtime.threads().scheduler().schedule(delay, () -> attempt(branch, attempt + 1));
     }
 

@@ -97,6 +97,7 @@ final class SecondPhases implements TxnOperatorView.Owner {
         SecondPhase phase = new SecondPhase(
                 transaction,
                 traceparent,
+                true,
                 runtime,
                 () -> {
                     acknowledged(transaction, start);
@@ -203,6 +204,7 @@ final class SecondPhases implements TxnOperatorView.Owner {
         return new SecondPhase(
                         cancelled,
                         traceparent,
+                        false,
                         runtime,
                         () -> end.complete(true),
                         () -> end.complete(false),

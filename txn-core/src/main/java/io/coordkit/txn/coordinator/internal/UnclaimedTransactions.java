@@ -102,7 +102,7 @@ final class UnclaimedTransactions {
                 transaction.branches().stream()
                         .filter(branch -> !isMissing(branch))
                         .toList());
-        SecondPhase phase = new SecondPhase(known, "", runtime, () -> {}, () -> {}, ended -> {});
+        SecondPhase phase = new SecondPhase(known, "", false, runtime, () -> {}, () -> {}, ended -> {});
         phase.startAt(2); // participants count deaths only for retries
         return new Left(runtime.nanoTime(), phase);
     }

@@ -286,11 +286,13 @@ public final class LogTable {
         return sql.update(statement, values(entry, facts), deadline) == 1;
     }
 
+    /** Removes the note of {@link #noteFailures}, because a commit with a note is never purged. */
     public int finish(Statements sql, List<String> gids) throws SQLException {
         // Sorted, so that two coordinators lock the same rows in the same order.
         // Without "+ 0", the database prefers the index on the state, and reads all unfinished transactions.
         int finished = sql.update(
-                "UPDATE " + table + " SET state = state + 2 WHERE gid IN (" + Statements.marks(gids)
+                "UPDATE " + table + " SET state = state + 2, note = CASE WHEN attention = 0 THEN '' ELSE note END"
+                        + " WHERE gid IN (" + Statements.marks(gids)
                         + ") AND state + 0 IN (1, 2)",
                 gids.stream().sorted().toList());
         return replicatedIfNone(sql, gids, finished);
@@ -363,6 +365,13 @@ public final class LogTable {
 
     public int needAttention(Statements sql, String gid, String note) throws SQLException {
         return withStorable(note, text -> changeUnfinished(sql, "attention = 1", gid, text));
+    }
+
+    /** Stores a note without a mark, unless the transaction has been marked, finished or taken over. */
+    int noteFailures(Statements sql, TxnRecord transaction, String note) throws SQLException {
+        String update = "UPDATE " + table
+                + " SET note = ? WHERE gid = ? AND epoch = ? AND attention = 0 AND state + 0 IN (1, 2)";
+        return withStorable(note, text -> sql.update(update, text, transaction.gid(), transaction.epoch()));
     }
 
     public int finishByHand(Statements sql, String gid, String note) throws SQLException {

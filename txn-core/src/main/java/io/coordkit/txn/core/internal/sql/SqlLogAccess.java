@@ -108,6 +108,13 @@ public record SqlLogAccess(
                         "question for its server", sql -> sql.one(row -> row.getBoolean(1), query.get(), name));
     }
 
+    /** Lets the tools in other processes see why the calls of a transaction fail, while its coordinator retries them. */
+    public void noteFailures(TxnRecord transaction, String note) {
+        database.ask(
+                "note on '" + transaction.gid() + "'",
+                session -> table.noteFailures(session, transaction, LogRules.note(note)));
+    }
+
     /** An entry of a scan, and whether its branches were small enough to come with it. */
     private record Scanned(TxnEntry entry, boolean isWhole) {}
 
