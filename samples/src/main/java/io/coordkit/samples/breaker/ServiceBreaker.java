@@ -85,7 +85,8 @@ public final class ServiceBreaker {
             return breaker.executeSupplier(call);
         } catch (CallNotPermittedException e) {
             throw new AnswerException(
-                    Status.Code.UNAVAILABLE, "the " + service + " service does not answer; try again later");
+                    Status.Code.UNAVAILABLE,
+                    "the " + service + " service does not answer, so the request is rejected; try again later");
         }
     }
 

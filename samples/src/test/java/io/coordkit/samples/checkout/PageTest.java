@@ -3,6 +3,7 @@ package io.coordkit.samples.checkout;
 import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.net.httpserver.HttpServer;
 import io.coordkit.samples.data.ProductFile;
 import io.coordkit.samples.gateway.Gateway;
 import io.coordkit.samples.service.Connection;
@@ -12,6 +13,7 @@ import io.coordkit.samples.service.Target;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.internal.Browser;
 import java.io.IOException;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Collections;
@@ -26,6 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 class PageTest {
     private static final Duration DRAIN = Duration.ofMinutes(2);
     private static final Path PICTURES = Path.of("target");
+    private static final String READY = ":not([aria-disabled])";
     private static final int DESKTOP_WIDTH = 1280;
     private static final int DESKTOP_HEIGHT = 1280;
     private static final int PHONE_WIDTH = 390;
@@ -48,24 +51,23 @@ class PageTest {
             browser.await("#sku", "SKU-050");
             backends(browser, services);
             orderAndRefusal(browser);
+            wrongInputAndRejection(browser);
             pausedHolder(browser);
 
             browser.click("#demo");
             browser.await("#orders li:nth-child(7) .verdict", "Confirmed");
-            // In this narrow window, each new order moves the button, so a click could miss it.
-            browser.run("document.getElementById('inventory-fault').focus(); return true");
-            browser.press(" ");
-            browser.await("#inventory-fault:enabled", "Start the inventory");
+            pressRepeatedly(browser, "#inventory-fault");
+            browser.await("#inventory-fault", "Start the inventory");
             browser.await("[data-service=inventory]", "does not answer");
-            browser.click("#buy");
+            press(browser, "#buy");
             // After a few failed calls, the order service rejects orders at once. So only the first ones wait.
             browser.await("#orders .verdict", "In progress");
             picture(browser, "page-desktop.png", DESKTOP_WIDTH, DESKTOP_HEIGHT);
 
             browser.click("#demo");
-            browser.click("#inventory-fault");
+            press(browser, "#inventory-fault");
             // On a slow machine, the waiting order may be cancelled before the inventory runs again.
-            browser.await("#buy:enabled", "Place order");
+            browser.await("#buy" + READY, "Place order");
             browser.clickUntil("#buy", "#answer", "is confirmed");
             browser.await("#orders li:nth-child(1) .verdict", "Confirmed");
             picture(browser, "page-phone.png", PHONE_WIDTH, PHONE_HEIGHT);
@@ -77,7 +79,11 @@ class PageTest {
                 browser.openTab(address);
                 browser.await("#stream", "Live");
             }
+            browser.await("#sku", "SKU-050");
+            browser.type("#customer", "");
             browser.clickUntil("#restock", "#answer", "Added 1 of SKU-001");
+            pressRepeatedly(browser, "#restock");
+            restartWithoutOrders(browser, gateway);
 
             browser.openTab(services.consoleAddress().orElseThrow());
             browser.await("#tabs", "Transactions");
@@ -121,14 +127,88 @@ class PageTest {
 
         browser.await("#answer", "is cancelled");
         browser.type("#quantity", "1");
-        browser.click("#buy");
+        pressRepeatedly(browser, "#buy");
         browser.await("#answer", "is confirmed");
-        browser.await("#buy:focus", "Place order");
+    }
+
+    private static void wrongInputAndRejection(Browser browser) {
+        browser.type("#quantity", "2,5");
+        assertThat(browser.run("return document.getElementById('quantity').validity.valid"))
+                .as("2,5 is a quantity")
+                .isEqualTo(false);
+        browser.type("#quantity", "1");
+
+        // The moment at which the circuit breaker opens is unknown, so this is its answer to the next order.
+        browser.run("""
+                const real = fetch;
+                window.fetch = async (path, options) => {
+                  if (!options.body) {
+                    return real(path, options);
+                  }
+                  window.fetch = real;
+                  return Response.json({code: 'UNAVAILABLE', message: 'the request is rejected'}, {status: 503});
+                };
+                return true""");
+        press(browser, "#buy");
+        browser.await("#answer.bad", "only once");
+        assertThat(browser.text("#answer")).contains("is rejected");
+    }
+
+    /** A server without orders takes the place of the gateway. */
+    private static void restartWithoutOrders(Browser browser, Gateway gateway) throws IOException {
+        InetSocketAddress address = new InetSocketAddress("127.0.0.1", gateway.port());
+        gateway.close();
+        HttpServer empty = HttpServer.create(address, 0, "/api/orders/events", exchange -> {
+            exchange.getResponseHeaders().set("Content-Type", "text/event-stream");
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().flush();
+        });
+        empty.start();
+        try {
+            browser.await("#no-orders", "No orders yet");
+        } finally {
+            empty.stop(0);
+        }
+    }
+
+    private static void press(Browser browser, String button) {
+        browser.await(button + READY, "");
+        browser.click(button);
+    }
+
+    /** Presses again 200, 300 and 400 ms after the answer. Timers keep their order, also on a busy machine. */
+    private static void pressRepeatedly(Browser browser, String button) {
+        browser.await(button + READY, "");
+        browser.run("""
+                const button = document.querySelector(arguments[0]);
+                const real = fetch;
+                const sent = new Set();
+                let isAnswered = false;
+                window.requests = 0;
+                window.fetch = async (path, options) => {
+                  if (!options.body || options.body.includes('"demo"')) {
+                    return real(path, options);
+                  }
+                  sent.add(options.body);
+                  const response = await real(path, options);
+                  const answer = await response.json();
+                  if (!isAnswered) {
+                    isAnswered = true;
+                    [200, 300, 400].forEach(millis => setTimeout(() => button.click(), millis));
+                    setTimeout(() => Object.assign(window, {fetch: real, requests: sent.size}), 400);
+                  }
+                  return {ok: response.ok, json: () => answer};
+                };
+                button.click();
+                return true""", button);
+        Patiently.await(
+                "the presses", DRAIN, () -> !browser.run("return requests").equals(0L));
+        assertThat(browser.run("return requests")).as("requests of %s", button).isEqualTo(1L);
     }
 
     private static void pausedHolder(Browser browser) {
         browser.await("#holder-fault", "Pause a lock holder");
-        browser.click("#holder-fault");
+        pressRepeatedly(browser, "#holder-fault");
         browser.await("#order-token", "no order yet");
         browser.await("#locks", "SKU-001");
         assertThat(browser.run("return [...document.querySelectorAll('table:not([hidden])')]"
@@ -136,7 +216,7 @@ class PageTest {
                 .as("the tokens fit into their tables")
                 .isEqualTo(true);
 
-        browser.click("#buy");
+        press(browser, "#buy");
         Patiently.await(
                 "the token of the order",
                 DRAIN,

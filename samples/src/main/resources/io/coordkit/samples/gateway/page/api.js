@@ -32,8 +32,8 @@ export async function call(path, body, maxMillis = body ? null : GET_MILLIS) {
     answer = await response.json();
   } catch (e) {
     throw signal?.aborted
-      ? new ApiError('NO_ANSWER_YET', 'The service does not answer.')
-      : new ApiError('NO_GATEWAY', 'The gateway does not answer.');
+      ? new ApiError('NO_ANSWER_YET', 'The service does not answer')
+      : new ApiError('NO_GATEWAY', 'The gateway does not answer');
   }
   if (!response.ok && answer.code) {
     throw new ApiError(answer.code, answer.message);

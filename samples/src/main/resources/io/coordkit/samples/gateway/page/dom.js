@@ -19,17 +19,19 @@ export function say(target, text, bad = false) {
   target.classList.toggle('bad', bad);
 }
 
-/** Disables a button while its work is done. This takes the keyboard focus away, so the button gets it back. */
+/** An answer can come between the two presses of a double click, so a button stays busy for this long after it. */
+const REST_MILLIS = 1000;
+
+/** Does the work unless the button is busy. Unlike `disabled`, `aria-disabled` lets the button keep the focus. */
 export async function busy(button, work) {
-  const hadFocus = document.activeElement === button;
-  button.disabled = true;
+  if (button.ariaDisabled) {
+    return;
+  }
+  button.ariaDisabled = 'true';
   try {
     await work();
   } finally {
-    button.disabled = false;
-    if (hadFocus && document.activeElement === document.body) {
-      button.focus({preventScroll: true});
-    }
+    setTimeout(() => button.ariaDisabled = null, REST_MILLIS);
   }
 }
 

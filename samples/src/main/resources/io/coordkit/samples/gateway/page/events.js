@@ -1,11 +1,15 @@
 // A worker that reads the events of all orders. All tabs share it, so that they need only one connection together.
 
 const SHOWN = 10;
+/** No event says that there are no orders. So a stream that stays silent for this long has none. */
+const SILENCE_MILLIS = 1000;
 const tabs = [];
 const view = {status: 'Connecting…', bad: false, orders: []};
 let isOutdated = false;
+let silence;
 
 function publish(change) {
+  clearTimeout(silence);
   Object.assign(view, change);
   tabs.forEach(tab => tab.postMessage(view));
 }
@@ -14,6 +18,7 @@ const source = new EventSource(`api/orders/events?latest=${SHOWN}`);
 source.onopen = () => {
   isOutdated = true; // the latest orders are sent again
   publish({status: 'Live', bad: false});
+  silence = setTimeout(() => publish({orders: []}), SILENCE_MILLIS);
 };
 source.onerror = () => publish({status: 'Connecting…', bad: true});
 source.addEventListener('problem', message => publish({status: JSON.parse(message.data).message, bad: true}));

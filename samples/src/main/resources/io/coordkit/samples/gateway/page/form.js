@@ -17,7 +17,7 @@ export function openForm() {
     event.preventDefault();
     buy({customer: byId('customer').value, lines: lines()});
   });
-  byId('restock').addEventListener('click', () => byId('form').reportValidity() && restock({lines: lines()}));
+  byId('restock').addEventListener('click', () => byId('quantity').reportValidity() && restock({lines: lines()}));
   setInterval(() => byId('demo').checked && !document.hidden && demoOrder(), DEMO_MILLIS);
 }
 
@@ -37,7 +37,7 @@ function sender(button, path, key, prefix, describe) {
       open = null;
     } catch (e) {
       say(answer, e.unknownOutcome
-        ? `${open.number} has no answer yet. Press the button again: the number stays, so it counts only once.`
+        ? `${e.message}. If you press again, ${open.number} keeps its number, so it counts only once.`
         : e.message, true);
       open = e.unknownOutcome ? open : null;
     }
