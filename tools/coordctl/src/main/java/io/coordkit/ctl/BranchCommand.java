@@ -47,7 +47,10 @@ abstract class BranchCommand {
             BranchSection section = new BranchSection(kind instanceof Outside, ParticipantDatabase.require(call));
             if (!section.hasTable()) {
                 throw new ConfigurationException(section.title() + " have no table in this database, or the account may"
-                        + " not read it. Name the participant's database with --uri, and check coordkit.schema");
+                        + " not read it. Name the participant's database with --uri, and check coordkit.schema. For "
+                        + (kind instanceof Outside
+                                ? "reservations, use coordctl reservation"
+                                : "external branches, use coordctl outside"));
             }
             return section;
         }

@@ -71,7 +71,7 @@ final class SectionPrinter {
         return show(
                 section,
                 key,
-                section.title() + ": '" + SecretMasking.hide(key) + "' was not found",
+                section.title() + ": '" + SecretMasking.hide(key) + "' was not found. " + section.whyMissing(key),
                 () -> options.read(section, key));
     }
 

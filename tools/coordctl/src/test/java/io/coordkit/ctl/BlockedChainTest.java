@@ -17,6 +17,8 @@ import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
 import io.coordkit.txn.tcc.TccSteps;
 import java.io.IOException;
+import java.sql.SQLException;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
@@ -75,6 +77,7 @@ class BlockedChainTest extends BranchCases {
     void theChildIsNamed_untilItIsRepaired() throws Exception {
         Coordkit kit = blocked();
         assertThat(ctl("txn show order").out()).contains("Start or repair the child 'bank' of branch order/1");
+        assertRootNamesTheChild_withoutTheParentsDatabase();
         Ctl shown = listed();
         assertThat(shown.out()).contains("child order/1.1.", "connection refused", "Child 'bank' has not acknowledged");
 
@@ -84,6 +87,18 @@ class BlockedChainTest extends BranchCases {
         Patiently.await(
                 "the parent has finished", () -> ctl("reservation ls").out().isEmpty());
         assertEnded(kit, Operation.CONFIRM);
+    }
+
+    private void assertRootNamesTheChild_withoutTheParentsDatabase() throws SQLException {
+        Map<String, String> ofRoot = new HashMap<>(settings);
+        ofRoot.put("spring.datasource.url", Store.H2.create());
+        for (int mark = 0; mark <= 1; mark++) { // while the coordinator retries, and when it has given up
+            TxnShop.execute(
+                    pool.getJdbcUrl(), "UPDATE coordkit_txn_log SET attention = " + mark + " WHERE gid = 'order'");
+            assertThat(Ctl.with(ofRoot, "txn", "show", "order").out())
+                    .contains("may still confirm itself", "connection refused")
+                    .containsPattern("what to do: +Start or repair the child 'bank' of branch order/1");
+        }
     }
 
     @Test

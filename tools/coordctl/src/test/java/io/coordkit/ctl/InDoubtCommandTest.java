@@ -70,6 +70,13 @@ class InDoubtCommandTest {
 
                 commitInLog(TxnShop.values(undecided, "branch").get(0));
                 assertThat(TxnShop.values(ours(ExitCode.DONE), "log says")).containsExactly("commit");
+                execute(
+                        log,
+                        "UPDATE coordkit_txn_log SET attention = 0, note = 'branch "
+                                + TxnShop.values(undecided, "branch").get(0)
+                                + " (orders): 1 attempts, last error: disk full' WHERE gid = '" + gid + "'");
+                assertThat(TxnShop.values(ours(ExitCode.DONE), "what to do").get(0))
+                        .contains("disk full");
                 commitInLog("of-another-run");
                 assertThat(TxnShop.values(ours(ExitCode.DONE), "log says")).containsExactly("roll back");
                 execute(log, "DELETE FROM coordkit_txn_log WHERE gid = '" + gid + "'");

@@ -67,6 +67,7 @@ class MessageAdviceTest {
             }
         });
         assertThat(awaitListed()).contains("the answer is lost", "Repair the destination");
+        assertThat(ctl("message show " + behind).out()).contains("has failed", "coordctl message show " + first);
         end.complete(true);
         awaitBooked();
     }

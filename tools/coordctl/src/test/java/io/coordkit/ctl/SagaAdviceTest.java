@@ -10,10 +10,13 @@ import io.coordkit.saga.SagaStep;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.RefusedException;
+import io.coordkit.txn.core.RetrySchedule;
 import io.coordkit.txn.internal.SettleChoice;
+import io.coordkit.txn.saga.SqlSagas;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -106,6 +109,20 @@ class SagaAdviceTest extends SagaOperator {
         }
         awaitEnd(SagaState.COMPENSATED);
         assertThat(provider.paid).hasValue(0);
+    }
+
+    @Test
+    void firstFailure_getsItsAdvice() {
+        sagas.close();
+        sagas = SqlSagas.builder(pool)
+                .retry(RetrySchedule.DEFAULTS.withWaits(Duration.ofHours(1), Duration.ofHours(1)))
+                .open();
+        provider.losesAnswers = true;
+        start(order.step(charge()));
+        TxnShop.await("the failure", () -> !show().lastError().isEmpty());
+
+        assertThat(advice("last error")).contains("read timed out");
+        assertThat(advice(WHAT)).contains("Remove the cause of the last error");
     }
 
     @Test

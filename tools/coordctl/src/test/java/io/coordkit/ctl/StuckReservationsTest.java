@@ -106,6 +106,7 @@ class StuckReservationsTest extends BranchCases {
         assertThat(ctl("txn show order").out())
                 .contains("will still confirm itself", "coordctl reservation show order/1")
                 .doesNotContain("txn force");
+        assertThat(ctl("outside show order/1").err()).contains("coordctl reservation");
         assertThat(ctl("reservation show order/1 --data").out()).contains("request (1 bytes):\n  | a\n");
 
         Ctl shown = stopped();
@@ -221,7 +222,7 @@ class StuckReservationsTest extends BranchCases {
         byHand("UPDATE coordkit_tcc_guard SET state = 2, " + change);
 
         assertThat(ctl("txn show order").out())
-                .contains("cannot be seen from here")
+                .contains("may still confirm itself")
                 .doesNotContain("have ended");
     }
 

@@ -26,6 +26,9 @@ class StuckTransactionsTest {
                 shop.set("tcc.retry-first", "PT1H").set("tcc.retry-max", "PT1H").start()) {
             shop.order(kit, "order");
             await("the first calls", () -> shop.done.contains("CONFIRM order bank") && shop.failed.contains(CONFIRM));
+            await(
+                    "the note",
+                    () -> !kit.tcc().outcome("order").orElseThrow().note().isEmpty());
         }
         shop.down.clear();
     }
@@ -40,11 +43,20 @@ class StuckTransactionsTest {
     }
 
     @Test
-    void aDecisionWithoutACoordinator() {
+    void aDecisionWithoutACoordinator() throws SQLException {
         decideAndClose();
 
         assertThat(shop.listed("unfinished")).containsExactly("order");
-        assertThat(shop.shown("order", "what to do")).contains("Otherwise start one");
+        assertThat(shop.listed("attention")).isEmpty();
+        assertThat(shop.shown("order", "cause")).contains("its call to 'stock' has failed");
+        assertThat(shop.shown("order", "last error")).contains("no answer").doesNotContain("hush");
+        assertThat(shop.shown("order", "what to do")).startsWith("Start or repair the participant 'stock'");
+        assertThat(shop.shown("order", "branch 2").split("\\. ", -1)).hasSize(2);
+
+        execute(log, "UPDATE coordkit_txn_log SET note = ''"); // as if the coordinator had died before its calls
+        assertThat(shop.shown("order", "what to do")).contains("Make sure that one is running");
+        assertThat(shop.ctl("txn", "show", "other").expect(ExitCode.NOT_FOUND).err())
+                .contains("coordctl in-doubt");
         assertThat(shop.ctl("txn", "show", "order").out()).contains("runbook.md#a-transaction-stays-unfinished");
         assertThat(shop.ctl("txn", "show", "order", "-o", "json").out()).doesNotContain("runbook");
         assertAStartEndsIt();

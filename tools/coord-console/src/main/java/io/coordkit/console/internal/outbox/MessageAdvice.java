@@ -10,12 +10,13 @@ import io.coordkit.txn.internal.Advice.Role;
 import io.coordkit.txn.internal.TxnCommands;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 
 /** Tells an operator what to do about a message. Only a skip ends its retries, so that comes before any manual work. */
 final class MessageAdvice {
     private MessageAdvice() {}
 
-    static List<Advice> of(Entry entry) {
+    static List<Advice> of(Entry entry, Optional<Waiting> blocking) {
         if (!(entry instanceof Waiting message)) {
             return List.of(Advice.of(
                     Role.RECOMMENDED,
@@ -23,7 +24,8 @@ final class MessageAdvice {
                     "The message is never delivered again, but an earlier attempt may have arrived. Check that at the"
                             + " destination, before you do its work by hand"));
         }
-        List<Advice> advice = new ArrayList<>(List.of(recommended(message)));
+        List<Advice> advice =
+                new ArrayList<>(List.of(blocking.map(MessageAdvice::behind).orElseGet(() -> recommended(message))));
         if (message.failures() > 0 && isRepeated(message)) {
             advice.add(Advice.of(
                     Role.OTHER,
@@ -47,6 +49,12 @@ final class MessageAdvice {
     /** False if the message seems to kill its process. */
     static boolean isRepeated(Waiting message) {
         return !message.nextAttempt().equals(StoppedMessages.NEXT_ATTEMPT);
+    }
+
+    private static Advice behind(Waiting first) {
+        return Advice.of(Role.RECOMMENDED, WHAT_TO_DO, "The first message of its key has failed. Resolve that one")
+                .by(TxnCommands.message("show", first.id()))
+                .at(new Advice.Item("messages", first.id()));
     }
 
     private static Advice recommended(Waiting message) {

@@ -48,6 +48,15 @@ final class MessagePages {
         return found;
     }
 
+    /** Returns the first message of the same key, if that is another one and has failed. */
+    static Optional<OutboxAdmin.Waiting> blocking(OutboxAdmin admin, Entry message) {
+        return message.key()
+                .filter(_ -> !(message instanceof Skipped) && message.failures() == 0)
+                .flatMap(key -> admin.messages(message.destination(), key, "", 1).stream()
+                        .findFirst())
+                .filter(first -> first.failures() > 0 && !first.id().equals(message.id()));
+    }
+
     /** Returns the later messages of the same key, up to {@value SectionQuery#MAX_ROWS}. */
     static List<OutboxAdmin.Waiting> behind(OutboxAdmin admin, Entry message) {
         return message instanceof Skipped || message.key().isEmpty()

@@ -117,7 +117,13 @@ public final class MessageSection implements Section, StoredValues {
     public Optional<ItemDetail> show(String id) {
         OutboxAdmin outbox = admin.get();
         return MessagePages.find(outbox, id)
-                .map(message -> MessageViews.detail(message, MessagePages.behind(outbox, message)));
+                .map(message -> MessageViews.detail(
+                        message, MessagePages.blocking(outbox, message), MessagePages.behind(outbox, message)));
+    }
+
+    @Override
+    public String whyMissing(String id) {
+        return "The message was delivered, unless its ID is wrong";
     }
 
     @Override

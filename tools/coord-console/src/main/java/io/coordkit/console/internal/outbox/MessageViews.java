@@ -22,6 +22,7 @@ import io.coordkit.txn.internal.FailureDigest;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 
 /** Turns messages into rows and details. Texts from destinations lose their passwords here. */
 final class MessageViews {
@@ -96,8 +97,11 @@ final class MessageViews {
                 Instant.now().minus(backlog.oldestAge()));
     }
 
-    /** @param behind see {@link MessagePages#behind} */
-    static ItemDetail detail(Entry message, List<Waiting> behind) {
+    /**
+     * @param blocking see {@link MessagePages#blocking}
+     * @param behind see {@link MessagePages#behind}
+     */
+    static ItemDetail detail(Entry message, Optional<Waiting> blocking, List<Waiting> behind) {
         RowCells facts = new RowCells().put("created", message.created());
         if (message instanceof Waiting waiting) {
             facts.put("revision", revision(waiting)).put("payload bytes", waiting.size());
@@ -125,7 +129,7 @@ final class MessageViews {
                         cause(message) + waiting(behind.size()),
                         SecretMasking.hide(message.lastError()),
                         timeline(message),
-                        MessageAdvice.of(message)));
+                        MessageAdvice.of(message, blocking)));
     }
 
     private static String cause(Entry message) {

@@ -64,12 +64,7 @@ final class SagaAdvice {
             stop(saga, "if that cannot help", "A deadline or a retry could resume the saga")
                     .ifPresent(advice::add);
         } else if (!saga.state().isFinished()) {
-            advice.add(Advice.of(
-                            Role.RECOMMENDED,
-                            WHAT_TO_DO,
-                            "Nothing, while a process with this version of the saga is running")
-                    .by("coordctl saga versions")
-                    .hint("This counts the sagas without one"));
+            advice.add(whileRunning(saga));
             stop(saga, "if the call never ends", "The saga still makes its call")
                     .ifPresent(advice::add);
             if (saga.attempts() > 0) {
@@ -97,6 +92,21 @@ final class SagaAdvice {
                     .by(SagaSection.ABANDON, change("abandon", saga)));
         }
         return advice;
+    }
+
+    private static Advice whileRunning(SagaDetails saga) {
+        if (saga.attempts() > 0 && !saga.lastError().isEmpty()) {
+            return Advice.of(
+                    Role.RECOMMENDED,
+                    WHAT_TO_DO,
+                    "Remove the cause of the last error. The saga retries its call by itself");
+        }
+        return Advice.of(
+                        Role.RECOMMENDED,
+                        WHAT_TO_DO,
+                        "Nothing, while a process with this version of the saga is running")
+                .by("coordctl saga versions")
+                .hint("This counts the sagas without one");
     }
 
     private static Optional<Advice> whileNoProcessRuns(SagaDetails saga) {

@@ -52,6 +52,11 @@ public interface Section {
     /** Returns everything about one row; empty if there is no such row. */
     Optional<ItemDetail> show(String key) throws InterruptedException;
 
+    /** Says why {@link #show} may have found nothing, and where to look instead. Has no last full stop. */
+    default String whyMissing(String key) {
+        return "It may have ended";
+    }
+
     /** Carries out an action on one row. */
     ActionResult act(ActionRequest order) throws InterruptedException;
 

@@ -169,6 +169,13 @@ public final class BranchSection implements Section, StoredValues {
     }
 
     @Override
+    public String whyMissing(String id) {
+        return "It may have ended, or be in another database. If it is "
+                + (isExternal ? "a reservation" : "an external branch") + ", run: "
+                + TxnCommands.branch(!isExternal, "show", SecretMasking.hide(id));
+    }
+
+    @Override
     public List<Value> values(String id) {
         return stored(id).map(stored -> stored.values(id)).orElse(List.of());
     }

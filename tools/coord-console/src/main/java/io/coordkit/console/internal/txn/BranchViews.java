@@ -14,9 +14,11 @@ import io.coordkit.internal.logging.Runbook;
 import io.coordkit.txn.BranchDetails;
 import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.spi.Operation;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** Turns the branches of participants into rows and details. */
@@ -88,10 +90,17 @@ final class BranchViews {
 
     private static String cause(BranchDetails branch) {
         String subject = "Branch of '" + branch.participant() + "'";
-        return branch.problem().isEmpty()
-                ? subject + " is " + branch.state()
-                        + (branch.lastError().isEmpty() || branch.call().isEmpty() ? "" : ", and its call has failed")
-                : subject + ": " + branch.problem();
+        if (!branch.problem().isEmpty()) {
+            return subject + ": " + branch.problem();
+        }
+        String failure =
+                awaitsChildren(branch) ? ", but a child has not acknowledged that" : ", and its call has failed";
+        return subject + " is " + branch.state()
+                + (branch.lastError().isEmpty() || branch.call().isEmpty() ? "" : failure);
+    }
+
+    private static boolean awaitsChildren(BranchDetails branch) {
+        return branch.call().isPresent() && List.of("confirmed", "cancelled").contains(branch.state());
     }
 
     private static Timeline timeline(BranchDetails branch) {
@@ -100,7 +109,9 @@ final class BranchViews {
                 : branch.lastError().isEmpty() && branch.problem().isEmpty() ? Tone.RUNNING : Tone.FAILED;
         Bar reserved = new Bar("try", Tone.DONE, 0);
         Bar undecided = new Bar("confirm or cancel", Tone.OPEN, 1);
+        Optional<Operation> passedOn = branch.call().filter(_ -> awaitsChildren(branch));
         List<Bar> bars = branch.call()
+                .filter(_ -> passedOn.isEmpty())
                 .map(call -> call == Operation.TRY
                         ? List.of(new Bar("try", current, 0), undecided)
                         : List.of(reserved, new Bar(name(call), current, 1)))
@@ -110,10 +121,12 @@ final class BranchViews {
                     case "cancelled" -> List.of(new Bar("try", Tone.OPEN, 0), new Bar("cancel", Tone.UNDONE, 1));
                     default -> List.of(reserved, undecided);
                 });
-        return new Timeline(
-                new Mark("Start", null),
-                new Mark("End", null),
-                List.of(new Lane(
-                        branch.participant(), branch.gid(), state(branch).toString(), "", bars)));
+        List<Lane> lanes = new ArrayList<>();
+        lanes.add(new Lane(branch.participant(), branch.gid(), state(branch).toString(), "", bars));
+        passedOn.ifPresent(call -> branch.children()
+                .values()
+                .forEach(child -> lanes.add(
+                        new Lane(child, "child", "open", "", List.of(reserved, new Bar(name(call), current, 1))))));
+        return new Timeline(new Mark("Start", null), new Mark("End", null), lanes);
     }
 }

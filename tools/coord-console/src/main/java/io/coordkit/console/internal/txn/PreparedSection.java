@@ -13,7 +13,9 @@ import io.coordkit.console.internal.section.SectionRow;
 import io.coordkit.console.internal.section.Timeline;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Runbook;
+import io.coordkit.internal.logging.SecretMasking;
 import io.coordkit.txn.internal.Advice;
+import io.coordkit.txn.internal.StuckNote;
 import io.coordkit.txn.internal.TxnCommands;
 import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.internal.TxnOperatorView;
@@ -162,12 +164,15 @@ public final class PreparedSection implements Section {
         String command = condition.isEmpty()
                 ? TxnCommands.end(branch.gid())
                 : TxnCommands.end(branch.gid(), "--participant " + branch.branch() + "=NAME");
+        String advice = StuckNote.lastError(entry.status().note(), branch.branch())
+                .map(error -> "Remove the cause of its last error: " + SecretMasking.hide(error))
+                .orElseGet(() -> advice(branch, committed.isPresent() ? "committed" + condition : "rolled back"));
         // A participant asks for the outcome itself, even if the coordinator has given up.
         return entry.isMarked() && branch.participant() == null
                 ? new Verdict(says, "Its coordinator has given up" + AT_ONCE, command, true)
                 : new Verdict(
                         says,
-                        advice(branch, committed.isPresent() ? "committed" + condition : "rolled back") + AT_ONCE,
+                        advice + AT_ONCE,
                         command,
                         isOverdue
                                 || entry.isMarked()

@@ -158,6 +158,11 @@ public final class TransactionSection implements Section, StoredValues {
         return Optional.of(detail);
     }
 
+    @Override
+    public String whyMissing(String gid) {
+        return TxnActions.WHY_MISSING;
+    }
+
     private Optional<ItemDetail> committedAlone(String gid) {
         for (TxnOperatorView operatorView : logs.all()) {
             XaAccess databases = operatorView.databases();

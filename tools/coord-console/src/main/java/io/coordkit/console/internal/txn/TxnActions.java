@@ -28,6 +28,9 @@ import org.slf4j.LoggerFactory;
 
 /** Retries and ends transactions. No action changes a decision or deletes an entry. Thread-safe. */
 record TxnActions(TxnLogs logs, Supplier<List<BranchAdmin>> participants) {
+    static final String WHY_MISSING = "It is undecided, or was finished and deleted. If a two-phase commit has crashed"
+            + " before its decision, list its prepared branches: " + TxnCommands.IN_DOUBT;
+
     private static final Logger log = LoggerFactory.getLogger(TxnActions.class);
 
     /** Checks the order, and returns who has given it and why. */
@@ -196,7 +199,7 @@ record TxnActions(TxnLogs logs, Supplier<List<BranchAdmin>> participants) {
     }
 
     private static ActionResult notFound(String gid) {
-        return result(Kind.NOT_FOUND, gid, "is not in the log. It is undecided, or was finished and deleted");
+        return result(Kind.NOT_FOUND, gid, "is not in the log. " + WHY_MISSING);
     }
 
     private static ActionResult changed(String gid) {

@@ -3,9 +3,9 @@ package io.coordkit.console.internal.txn;
 import static io.coordkit.txn.internal.Advice.WHAT_TO_DO;
 
 import io.coordkit.console.internal.txn.TxnBranches.Waiting;
+import io.coordkit.txn.TxnDetails;
 import io.coordkit.txn.internal.Advice;
 import io.coordkit.txn.internal.Advice.Role;
-import io.coordkit.txn.internal.LogAccess;
 import io.coordkit.txn.internal.OpenBranch;
 import io.coordkit.txn.internal.StuckNote;
 import io.coordkit.txn.internal.TxnCommands;
@@ -14,6 +14,8 @@ import io.coordkit.txn.spi.BranchReply.Code;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -21,6 +23,8 @@ import java.util.stream.Collectors;
  * So manual work is done at a branch, which can be stopped, and an end by force comes last.
  */
 final class TxnAdvice {
+    private static final Pattern CHILD = Pattern.compile("its (child '\\S+')");
+
     private final TxnBranches branches;
     private final TxnEntry entry;
     private final boolean isCommit;
@@ -114,10 +118,23 @@ final class TxnAdvice {
         return Advice.of(
                 Role.RECOMMENDED,
                 WHAT_TO_DO,
-                entry.coordinator().equals(LogAccess.NOBODY)
-                        ? "It was retried, and waits for a coordinator. Make sure that one with its participants is"
-                                + " running"
-                        : "Nothing, while a coordinator is running. Otherwise start one with its participants");
+                branches.firstFailure()
+                        .map(call -> remedy(call) + ". A running coordinator then completes the transaction")
+                        .orElse(
+                                "The transaction waits for a coordinator to call its participants. Make sure that one is running"));
+    }
+
+    /** The parent in a call chain names a failing child in its error, so the tool needs no access to its database. */
+    private String remedy(TxnDetails.Branch call) {
+        if (call.lastResult().startsWith(StuckNote.UNREGISTERED)) {
+            return "The coordinator does not know the participant '" + call.participant()
+                    + "', so add it with participant(...), or in Spring as a bean or a setting";
+        }
+        Matcher child = CHILD.matcher(call.lastResult());
+        return "Start or repair the "
+                + (child.find()
+                        ? child.group(1) + " of branch " + OpenBranch.id(entry.gid(), call.id())
+                        : "participant '" + call.participant() + "'");
     }
 
     /** A retry cannot end a refused call. It could even hide a heuristic outcome that its database has forgotten. */
@@ -146,8 +163,8 @@ final class TxnAdvice {
         return retry(
                 Role.RECOMMENDED,
                 WHAT_TO_DO,
-                "Remove the cause at the participant. If the coordinator does not know the participant, add it with"
-                        + " participant(...), or in Spring as a bean or a setting. Then retry the transaction");
+                branches.firstFailure().map(this::remedy).orElse("Remove the cause at the participant")
+                        + ". Then retry the transaction");
     }
 
     boolean hasEndedAsDecided() {
@@ -175,31 +192,25 @@ final class TxnAdvice {
                     .by(TxnCommands.IN_DOUBT)
                     .hint("This lists the prepared branches");
         }
-        String settle = ". To do that work by hand, first stop the branch, and afterwards settle it";
-        return waiting.row()
-                .map(
-                        open -> at(
-                                open,
-                                Advice.of(
-                                        Role.OPEN_BRANCH,
-                                        heading,
-                                        BranchViews.isStopped(open.row())
-                                                ? name + " is stopped, and waits until you settle it"
-                                                : name + " is open, and will still " + verb() + " itself"
-                                                        + (open.row().canStop()
-                                                                ? settle
-                                                                : ". It cannot be stopped until its participant gets that call. So start the participant, and retry"))))
-                .orElseGet(() -> Advice.of(
-                                Role.OPEN_BRANCH,
-                                heading,
-                                name + " cannot be seen from here. If its participant still has it, it will " + verb()
-                                        + " itself" + settle + ". If it cannot be stopped, start its participant first")
-                        .by(TxnCommands.branch(
-                                false,
-                                "show",
-                                OpenBranch.id(entry.gid(), waiting.branch().id())))
-                        .hint("Use the participant's settings. If it makes outside calls, write outside in place of"
-                                + " reservation"));
+        OpenBranch open = waiting.row().orElse(null);
+        if (open == null) {
+            return Advice.of(
+                            Role.OPEN_BRANCH,
+                            heading,
+                            name + " may still " + verb()
+                                    + " itself. Before any manual work, look at it with its participant's settings")
+                    .by(TxnCommands.branch(
+                            false,
+                            "show",
+                            OpenBranch.id(entry.gid(), waiting.branch().id())));
+        }
+        String text = BranchViews.isStopped(open.row())
+                ? " is stopped, and waits until you settle it"
+                : " is open, and will still " + verb() + " itself. "
+                        + (open.row().canStop()
+                                ? "Stop it before any manual work"
+                                : "Do no manual work, because it cannot be stopped yet");
+        return at(open, Advice.of(Role.OPEN_BRANCH, heading, name + text));
     }
 
     private static Advice at(OpenBranch open, Advice advice) {

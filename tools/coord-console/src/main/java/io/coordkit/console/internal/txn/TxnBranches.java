@@ -1,27 +1,40 @@
 package io.coordkit.console.internal.txn;
 
 import io.coordkit.txn.BranchAdmin;
+import io.coordkit.txn.TxnDetails;
 import io.coordkit.txn.internal.OpenBranch;
+import io.coordkit.txn.internal.StuckNote;
 import io.coordkit.txn.internal.TxnEntry;
 import io.coordkit.txn.internal.TxnOperatorView;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The branches of a transaction that may not have its decision yet, with their rows where the tool can see them. */
-record TxnBranches(TxnEntry entry, List<Waiting> waiting, boolean isInApplication) {
-    /** @param row empty if the participant's database is out of reach, or has no row */
-    record Waiting(TxnEntry.Branch branch, Optional<OpenBranch> row) {
+/**
+ * The branches of a transaction that may not have its decision yet, with their rows where the tool can see them.
+ *
+ * @param isLive whether a coordinator in this process makes the calls
+ */
+record TxnBranches(TxnEntry entry, List<Waiting> waiting, boolean isInApplication, boolean isLive) {
+    /**
+     * @param row empty if the participant's database is out of reach, or has no row
+     * @param failure its failed calls: from a coordinator in this process, or else from the log's note
+     */
+    record Waiting(TxnEntry.Branch branch, Optional<OpenBranch> row, Optional<TxnDetails.Branch> failure) {
         boolean hasEnded() {
             return row.filter(OpenBranch::hasEnded).isPresent();
         }
     }
 
     static TxnBranches read(TxnOperatorView view, TxnEntry entry, Supplier<List<BranchAdmin>> admins) {
-        List<String> acknowledged = TxnViews.progress(view, entry).stream()
-                .flatMap(progress -> progress.branches().stream())
-                .filter(attempts -> attempts.branch().acknowledged())
-                .map(attempts -> attempts.branch().id())
+        Optional<TxnOperatorView.Progress> progress = TxnViews.progress(view, entry);
+        List<TxnDetails.Branch> calls = progress.map(live -> live.branches().stream()
+                        .map(TxnOperatorView.Attempts::branch)
+                        .toList())
+                .orElseGet(() -> StuckNote.branches(entry.status().note()));
+        List<String> acknowledged = calls.stream()
+                .filter(TxnDetails.Branch::acknowledged)
+                .map(TxnDetails.Branch::id)
                 .toList();
         List<TxnEntry.Branch> open = TxnViews.open(entry);
         String logIdentity =
@@ -33,9 +46,13 @@ record TxnBranches(TxnEntry entry, List<Waiting> waiting, boolean isInApplicatio
                         branch,
                         isTwoPhase(entry)
                                 ? Optional.empty()
-                                : OpenBranch.find(admins, entry.gid(), branch.id(), branch.participant(), logIdentity)))
+                                : OpenBranch.find(admins, entry.gid(), branch.id(), branch.participant(), logIdentity),
+                        calls.stream()
+                                .filter(call -> call.id().equals(branch.id())
+                                        && !call.lastResult().isEmpty())
+                                .findFirst()))
                 .toList();
-        return new TxnBranches(entry, waiting, !view.owners().isEmpty());
+        return new TxnBranches(entry, waiting, !view.owners().isEmpty(), progress.isPresent());
     }
 
     /** Early releases stored no kind. */
@@ -50,6 +67,11 @@ record TxnBranches(TxnEntry entry, List<Waiting> waiting, boolean isInApplicatio
     /** Those that may still confirm or cancel themselves. */
     List<Waiting> unended() {
         return waiting.stream().filter(each -> !each.hasEnded()).toList();
+    }
+
+    /** Returns the failure that an operator should look at first. */
+    Optional<TxnDetails.Branch> firstFailure() {
+        return unended().stream().flatMap(each -> each.failure().stream()).findFirst();
     }
 
     /** Returns the rows that an end by force stops. */

@@ -13,7 +13,6 @@ import io.coordkit.txn.internal.AttentionCause;
 import io.coordkit.txn.internal.StuckNote;
 import io.coordkit.txn.internal.StuckTransactions;
 import io.coordkit.txn.internal.TxnEntry;
-import io.coordkit.txn.internal.TxnOperatorView;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -24,27 +23,14 @@ final class TxnGuide {
     private final TxnEntry entry;
     private final boolean isCommit;
 
-    /** The failed calls of the open branches: from a coordinator in this process, or else from the log's note. */
-    private final List<TxnDetails.Branch> calls;
-
-    private TxnGuide(TxnBranches branches, Optional<TxnOperatorView.Progress> progress) {
+    private TxnGuide(TxnBranches branches) {
         this.branches = branches;
         this.entry = branches.entry();
         this.isCommit = entry.status().state().isCommit();
-        this.calls = progress
-                .map(live -> live.branches().stream()
-                        .map(TxnOperatorView.Attempts::branch)
-                        .toList())
-                .orElseGet(() -> StuckNote.branches(entry.status().note()))
-                .stream()
-                .filter(call -> !call.acknowledged() && !call.lastResult().isEmpty())
-                .filter(call -> branches.waiting().stream()
-                        .anyMatch(each -> each.branch().id().equals(call.id())))
-                .toList();
     }
 
-    static Guide of(TxnBranches branches, Optional<TxnOperatorView.Progress> progress) {
-        TxnGuide guide = new TxnGuide(branches, progress);
+    static Guide of(TxnBranches branches) {
+        TxnGuide guide = new TxnGuide(branches);
         TxnAdvice advice = new TxnAdvice(branches);
         boolean hasEnded = guide.entry.isMarked() && advice.hasEndedAsDecided();
         return new Guide(
@@ -72,16 +58,18 @@ final class TxnGuide {
         }
         boolean isForced = entry.status().note().startsWith(StuckNote.ENDED_BY_HAND);
         return "The transaction is " + TxnViews.name(entry.status().state())
-                + (isForced ? ", because an operator has ended it by force" : "");
+                + (isForced ? ", because an operator has ended it by force" : "")
+                + branches.firstFailure()
+                        .map(call -> ", and its call to '" + call.participant() + "' has failed")
+                        .orElse("");
     }
 
     private String error() {
-        if (!calls.isEmpty()) {
-            return error(calls.get(0));
-        }
-        return entry.isMarked() && entry.unreadable().isEmpty()
-                ? SecretMasking.hide(entry.status().note())
-                : entry.unreadable();
+        return branches.firstFailure()
+                .map(TxnGuide::error)
+                .orElseGet(() -> entry.isMarked() && entry.unreadable().isEmpty()
+                        ? SecretMasking.hide(entry.status().note())
+                        : entry.unreadable());
     }
 
     /** A refusal ends with a command. The advice has that command too, in a block of its own. */
@@ -108,11 +96,12 @@ final class TxnGuide {
                     : new Bar("cancel", Tone.UNDONE, 1, 2);
             return new Lane(branch.participant(), about, state, "", List.of(first, ended));
         }
-        Optional<TxnDetails.Branch> failed =
-                calls.stream().filter(call -> call.id().equals(branch.id())).findFirst();
-        String note = failed.filter(call -> !call.equals(calls.get(0)))
+        Optional<TxnDetails.Branch> failed = waiting.failure();
+        String note = failed.filter(_ -> !failed.equals(branches.firstFailure()))
                 .map(TxnGuide::error)
                 .orElse("");
+        // While the coordinator retries, the note has the number of attempts at the last new error.
+        boolean hasCounts = entry.isMarked() || branches.isLive();
         Tone tone = tone(waiting, failed.isPresent());
         String state = switch (tone) {
             case STOPPED -> "stopped";
@@ -122,7 +111,10 @@ final class TxnGuide {
         return new Lane(
                 branch.participant(),
                 Timeline.withFailures(
-                        about, failed.map(TxnDetails.Branch::attempts).orElse(0)),
+                        about,
+                        failed.filter(_ -> hasCounts)
+                                .map(TxnDetails.Branch::attempts)
+                                .orElse(0)),
                 state,
                 note,
                 List.of(first, new Bar(end, tone, 1, 3)));

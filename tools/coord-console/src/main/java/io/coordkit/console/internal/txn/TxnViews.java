@@ -1,5 +1,6 @@
 package io.coordkit.console.internal.txn;
 
+import io.coordkit.console.internal.section.Guide;
 import io.coordkit.console.internal.section.ItemDetail;
 import io.coordkit.console.internal.section.SectionRow;
 import io.coordkit.internal.logging.Runbook;
@@ -82,7 +83,7 @@ final class TxnViews {
 
     /**
      * Returns the branches that may not have acknowledged the decision. The log does not store acknowledgements. But a
-     * coordinator that gives up names the open branches in the note, unless that is cut.
+     * coordinator whose calls fail names the open branches in the note, unless that is cut.
      */
     static List<TxnEntry.Branch> open(TxnEntry entry) {
         String note = entry.status().note();
@@ -114,12 +115,14 @@ final class TxnViews {
         String trace = progress.map(TxnOperatorView.Progress::traceparent)
                 .filter(text -> !text.isEmpty())
                 .orElse(entry.facts().traceparent());
+        Guide guide = TxnGuide.of(TxnBranches.read(operatorView, entry, participants));
         Map<String, Object> facts = new LinkedHashMap<>();
         facts.put("decided", status.decided());
         put(facts, "reason", SecretMasking.hide(status.reason()));
         put(facts, "abort code", entry.facts().storedAbortCode().replaceFirst("^:", "refused: "));
         put(facts, "aborted by", entry.facts().abortParticipant());
-        put(facts, "note", entry.isMarked() ? "" : SecretMasking.hide(status.note()));
+        put(facts, "last error", entry.needsOperator() ? "" : guide.error());
+        put(facts, "note", status.state().isFinished() ? SecretMasking.hide(status.note()) : "");
         put(facts, "coordinator", entry.coordinator());
         put(facts, "trace id", trace.isEmpty() ? "" : trace.split("-", -1)[1]);
         facts.put("version", entry.version());
@@ -131,7 +134,7 @@ final class TxnViews {
                 facts,
                 List.of(new ItemDetail.Part("branches", progress.isPresent() ? LIVE : STORED, branches, true)),
                 status.state().isFinished() ? null : runbook(entry),
-                TxnGuide.of(TxnBranches.read(operatorView, entry, participants), progress));
+                guide);
     }
 
     private static Runbook runbook(TxnEntry entry) {
@@ -148,7 +151,9 @@ final class TxnViews {
 
     private static Map<String, Object> branch(
             TxnEntry entry, TxnEntry.Branch branch, Optional<TxnOperatorView.Progress> progress, Instant now) {
-        boolean isKnown = entry.isMarked() || entry.status().state().isFinished();
+        boolean isKnown = entry.isMarked()
+                || !entry.status().note().isEmpty()
+                || entry.status().state().isFinished();
         Map<String, Object> cells = new LinkedHashMap<>();
         cells.put("branch", branch.id());
         cells.put("participant", branch.participant());

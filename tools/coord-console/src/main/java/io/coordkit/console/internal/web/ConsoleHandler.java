@@ -139,7 +139,8 @@ public final class ConsoleHandler {
 
     private static Map<String, Object> row(SectionCalls calls, String key) {
         return calls.call(() -> DetailViews.read(calls.section(), key))
-                .orElseThrow(() -> new RefusedRequestException(404, "The store has no such item. It may have ended"));
+                .orElseThrow(() -> new RefusedRequestException(
+                        404, "The store has no such item. " + calls.section().whyMissing(key)));
     }
 
     private Map<String, Object> act(SectionCalls calls, ConsoleRequest request) {

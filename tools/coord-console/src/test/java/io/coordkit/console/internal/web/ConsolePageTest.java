@@ -2,11 +2,18 @@ package io.coordkit.console.internal.web;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.zaxxer.hikari.HikariDataSource;
 import io.coordkit.Coordkit;
 import io.coordkit.CoordkitConfig;
 import io.coordkit.console.CoordConsole;
+import io.coordkit.console.internal.LiveSections;
 import io.coordkit.console.internal.saga.SagaSection;
 import io.coordkit.console.internal.section.ActionRequest;
+import io.coordkit.console.internal.section.LiveParts;
+import io.coordkit.internal.assembly.PartKey;
+import io.coordkit.internal.assembly.PartOpener;
+import io.coordkit.internal.assembly.PartSettings;
+import io.coordkit.internal.assembly.ServiceBuilder;
 import io.coordkit.lock.Hold;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.saga.Saga;
@@ -14,15 +21,20 @@ import io.coordkit.saga.SagaRun;
 import io.coordkit.saga.SagaState;
 import io.coordkit.saga.SagaStep;
 import io.coordkit.testkit.Patiently;
+import io.coordkit.testkit.server.Servers;
 import io.coordkit.txn.Codec;
+import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.TxnStatus;
 import io.coordkit.txn.internal.SettleChoice;
+import io.coordkit.txn.spi.BranchEndpoint;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
+import io.coordkit.txn.tcc.TccSteps;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -91,8 +103,14 @@ class ConsolePageTest extends InBrowser {
         try (Shop shop = new Shop();
                 CoordConsole console = CoordConsole.start(shop.kit, 0)) {
             shop.order("order-1", "inventory");
-            browser.open(console.uri().toString());
+            browser.open(console.uri() + "&section=transactions&key=order-1");
             browser.await("#mode", "Read-only");
+            assertThat(browser.run("return location.hash")).isEqualTo("#section=transactions&key=order-1");
+            click("#tabs a", "Transactions");
+            browser.await("#rows", "order-1");
+            browser.type("#filter-gid", " order-1 " + Keys.ENTER);
+            assertThat(browser.run("return location.hash")).isEqualTo("#section=transactions&filter.gid=order-1");
+            browser.open("http://" + console.uri().getAuthority());
             browser.await("#attention", "order-1");
             assertThat(texts("#view button")).isEqualTo(List.of());
             assertThat(browser.run("return location.hash + document.cookie + localStorage.length"))
@@ -183,6 +201,62 @@ class ConsolePageTest extends InBrowser {
 
             assertThat(branch.send(Operation.CANCEL)).isEqualTo(new BranchReply.Done());
             assertThat(branch.ended).containsExactly("CANCEL " + MARKUP);
+        }
+    }
+
+    @Test
+    void operator_findsTheChildOfABranch_andSettlesALostOne() throws Exception {
+        ParticipantType<String, Void> bank = ParticipantType.of("bank", Codec.text());
+        ParticipantType<String, Void> card = ParticipantType.of("card", Codec.text());
+        BranchEndpoint lost = call -> call.operation() == Operation.TRY
+                ? CompletableFuture.completedFuture(new BranchReply.Done())
+                : CompletableFuture.failedFuture(new IOException("Connection refused"));
+        TccSteps<String, Void> steps =
+                TccSteps.of((step, order) -> step.callChild(bank, order), (_, _, _) -> {}, (_, _, _) -> {});
+        Map<String, String> ofParent = Map.of(
+                "coordkit.tcc.log",
+                Servers.shared().h2().createDatabase(Shop.newName()),
+                "coordkit.tcc.participants.bank",
+                "app:bank");
+        Map<String, String> ofRoot = Map.of(
+                "coordkit.tcc.log", Servers.shared().h2().createDatabase(Shop.newName()),
+                "coordkit.tcc.max-attempts", "2",
+                "coordkit.tcc.participants.card", "app:card");
+        PartOpener opener = new PartOpener(new PartSettings(new ServiceBuilder(null)
+                .addSettings(ofParent, Map.of("bank", lost))
+                .build()));
+        try (HikariDataSource pool = new HikariDataSource();
+                var _ = opener.open(PartKey.TCC)) {
+            pool.setJdbcUrl(ofParent.get("coordkit.tcc.log"));
+            try (BranchEndpoint parent = (BranchEndpoint) opener.openParticipant(
+                            pool, card, steps, Map.of("default", _ -> new CompletableFuture<>()));
+                    Coordkit kit = Patiently.open(
+                            () -> Coordkit.open(CoordkitConfig.fromMap(ofRoot).withClients(Map.of("card", parent))))) {
+                var _ = kit.tcc()
+                        .begin("order")
+                        .timeout(Shop.MAX_WAIT)
+                        .awaitPhase2(Duration.ZERO)
+                        .run(tx -> tx.call(card, "atlas"))
+                        .orElseThrow();
+                Patiently.await(
+                        "the mark",
+                        Shop.MAX_WAIT,
+                        () -> !kit.tcc().admin().needingAttention(1).isEmpty());
+                open(Parcels.OWNER, LiveSections.of(LiveParts.of(kit)));
+                click("#tabs a", "Transactions");
+                click("#rows a", "order");
+                browser.await("#recommended", "Start or repair the child 'bank'");
+                pictures("console-root", 700);
+
+                click("#recommended a", "Open the branch");
+                browser.await("#recommended", "Child 'bank' has not acknowledged");
+                assertThat(browser.text("#facts")).containsPattern("Child order/1\\.1\\.\\S+\\s+bank");
+                assertThat(texts("#timeline li:has([data-tone=FAILED]) b")).isEqualTo(List.of("bank"));
+                click("#others summary", "Other actions");
+                pictures("console-parent", 900);
+                actWithoutResult("Mark as done", "done by hand");
+                browser.await(".part", "done by hand");
+            }
         }
     }
 

@@ -58,6 +58,17 @@ class OverviewPageTest extends InBrowser {
     }
 
     @Test
+    void overview_withoutAReadableStore_promisesNothing() throws Exception {
+        Parcels down = new Parcels("down");
+        down.before = () -> {
+            throw new BackendUnreachableException("Connection refused", new IOException());
+        };
+        open(down);
+        browser.await("#attention [data-state=down]", "");
+        assertThat(browser.text("#attention")).contains("No store can be read").doesNotContain("nothing");
+    }
+
+    @Test
     void overview_namesTheApplicationAndItsStores_andLeadsToTheItemsOfEachCause() throws Exception {
         try (Shop shop = new Shop(Servers.shared().postgreSql().createDatabase("shop"));
                 FailingBranch local = new FailingBranch(false, Operation.CONFIRM);
@@ -154,6 +165,11 @@ class OverviewPageTest extends InBrowser {
                     "the delivery",
                     Shop.MAX_WAIT,
                     () -> shop.kit.outbox().admin().show(sms).isEmpty());
+
+            browser.open("http://" + page + "#section=messages&key=" + sms);
+            browser.await("#detail", "no such item");
+            assertThat(texts("#detail .failure")).isEqualTo(List.of());
+            browser.await("#detail", "was delivered");
 
             browser.open("http://" + page);
             browser.await("#attention li:only-child", mail);

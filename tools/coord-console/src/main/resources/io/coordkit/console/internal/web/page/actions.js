@@ -110,7 +110,7 @@ async function carryOut(order) {
     say(`Working... ${count(results.length)} of ${count(rows.length)}`);
     const items = rows.slice(results.length, results.length + BATCH).map(({key, seen}) => ({key, seen}));
     const answer = await post('act', {section: section.name}, {...request, items})
-      .catch(error => ({results: [{kind: 'FAILED', message: error.message, refused: error.refused}]}));
+      .catch(error => ({results: [{kind: 'FAILED', message: error.message, refused: error.status < 500}]}));
     results.push(...answer.results);
   }
   if (order === current) {

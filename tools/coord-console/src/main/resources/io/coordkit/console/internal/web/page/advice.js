@@ -4,6 +4,8 @@ import {button, element, fill, link, quiet, title} from './dom.js';
 import {withRunbook} from './runbook.js';
 import {text} from './values.js';
 
+const ITEMS = {transactions: 'transaction', messages: 'message'};
+
 /** Returns the panels. The server sends only advice that is valid now, and no other action gets a button. */
 export function advicePanels(item, advice) {
   const having = role => advice.filter(each => each.role === role);
@@ -42,7 +44,7 @@ function entry({section, row, sections}, advice, kind = '') {
   const control = action
     ? button(action.label, () => ask(section, action, [row], kind && !advice.label && advice.text),
       {'data-action': action.name, class: kind === 'careful' && !action.safe ? 'danger' : kind})
-    : next && link(next, next.section === 'transactions' ? 'Open the transaction ' : 'Open the branch ', text(next.key));
+    : next && link(next, `Open the ${ITEMS[next.section] ?? 'branch'} `, text(next.key));
   return element('div', {class: 'advice'},
     element('p', {}, !action && advice.label && element('b', {}, advice.label, ': '), withRunbook(advice.text), '.'),
     control && element('div', {class: 'buttons'}, control),

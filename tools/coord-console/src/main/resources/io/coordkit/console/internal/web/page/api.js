@@ -5,10 +5,12 @@ const PAGE = location.origin + location.pathname;
 
 /** Moves the token from the address to the storage of this tab, which pages of other ports cannot read. */
 export function takeToken() {
-  const token = new URLSearchParams(location.hash.slice(1)).get('token');
+  const parameters = new URLSearchParams(location.hash.slice(1));
+  const token = parameters.get('token');
   if (token) {
     sessionStorage.setItem(TOKEN, token);
-    history.replaceState(null, '', location.pathname);
+    parameters.delete('token');
+    history.replaceState(null, '', location.pathname + (parameters.size ? `#${parameters}` : ''));
   }
 }
 
@@ -62,7 +64,7 @@ async function json(response) {
   const answer = await response.json().catch(() => null);
   if (!response.ok || !answer) {
     const message = typeof answer?.error === 'string' ? answer.error : `The server answered with ${response.status}.`;
-    throw Object.assign(new Error(message), {refused: response.status >= 400 && response.status < 500});
+    throw Object.assign(new Error(message), {status: response.status});
   }
   return answer;
 }

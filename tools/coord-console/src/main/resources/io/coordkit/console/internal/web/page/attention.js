@@ -77,10 +77,11 @@ function causes(sections) {
     ];
   }
   const {state} = summary(sections);
+  const isRead = section => answers.has(section) && !answers.get(section).error;
   const words = {
     good: sections.length ? 'Nothing needs attention.' : 'No locks, IDs, transactions, sagas or messages are configured.',
     unknown: 'Querying the stores...',
-    down: 'Some stores cannot be read. In the others, nothing needs attention.',
+    down: `${sections.some(isRead) ? 'Some stores cannot' : 'No store can'} be read, so it is unknown what needs attention.`,
   };
   return element('p', {class: 'calm lamp', 'data-state': state}, words[state]);
 }

@@ -43,7 +43,8 @@ export async function detailView(view, section, key, about) {
         element('section', {id: 'facts'}, title('Details'), list, pointer)],
     ].map(panels => element('div', {class: 'side'}, panels)), ...tables);
   } catch (error) {
-    fill(content, failure(error));
+    // A successful action can remove its item, so a missing item is no failure.
+    fill(content, error.status === 404 ? quiet(text(error.message)) : failure(error));
   }
 }
 

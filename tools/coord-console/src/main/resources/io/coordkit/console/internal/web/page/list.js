@@ -4,6 +4,8 @@ import {get} from './api.js';
 import {address, button, element, fill, link, quiet, table, title} from './dom.js';
 import {failure, heading, text, value} from './values.js';
 
+/** Keys and lock names may begin or end with a space. In other fields, such a space was pasted by mistake. */
+const EXACT = ['filter.key', 'filter.prefix'];
 const AGES = {PT1M: '1 minute', PT10M: '10 minutes', PT1H: '1 hour', P1D: '1 day', P7D: '7 days'};
 
 export async function listView(view, section, parameters) {
@@ -37,7 +39,8 @@ function filters(section, query) {
     element('button', {id: 'search', class: 'primary'}, section.filters.length ? 'Search' : 'Refresh'));
   form.addEventListener('submit', event => {
     event.preventDefault();
-    const wanted = address([['section', section.name], ...[...new FormData(form)].filter(([, entered]) => entered)]);
+    const fields = [...new FormData(form)].map(([name, entered]) => [name, EXACT.includes(name) ? entered : entered.trim()]);
+    const wanted = address([['section', section.name], ...fields.filter(([, entered]) => entered)]);
     if (wanted === location.hash) {
       dispatchEvent(new HashChangeEvent('hashchange'));
     } else {

@@ -28,11 +28,12 @@ export const failure = error => element('p', {class: 'failure', role: 'alert'}, 
 /** The usual terms for names that coordctl prints as they are. */
 const TERMS = new Map([['gid', 'Transaction ID'], ['tag', 'Sequence'], ['worker', 'Worker ID']]);
 
-/** Turns a name such as lastError or last-error into a heading. */
+/** Turns a name such as lastError or last-error into a heading. A name with spaces may contain an ID, which must stay. */
 export const heading = name => TERMS.get(name) ?? name
-  .replace(/([a-z])([A-Z])/g, (_, last, first) => `${last} ${first.toLowerCase()}`)
-  .replace(/[-_]/g, ' ')
-  .replace(/\bid\b/g, 'ID')
+  .replace(/^\S+$/, word => word
+    .replace(/([a-z])([A-Z])/g, (_, last, first) => `${last} ${first.toLowerCase()}`)
+    .replace(/[-_]/g, ' '))
+  .replace(/(?<!\S)id(?!\S)/g, 'ID')
   .replace(/^./, first => first.toUpperCase());
 
 export const count = number => number.toLocaleString('en');
