@@ -13,6 +13,7 @@ import io.coordkit.samples.service.Target;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.internal.Browser;
 import java.io.IOException;
+import java.net.InetAddress;
 import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -156,7 +157,7 @@ class PageTest {
 
     /** A server without orders takes the place of the gateway. */
     private static void restartWithoutOrders(Browser browser, Gateway gateway) throws IOException {
-        InetSocketAddress address = new InetSocketAddress("127.0.0.1", gateway.port());
+        InetSocketAddress address = new InetSocketAddress(InetAddress.getLoopbackAddress(), gateway.port());
         gateway.close();
         HttpServer empty = HttpServer.create(address, 0, "/api/orders/events", exchange -> {
             exchange.getResponseHeaders().set("Content-Type", "text/event-stream");
