@@ -164,7 +164,10 @@ public final class PreparedSection implements Section {
         String command = condition.isEmpty()
                 ? TxnCommands.end(branch.gid())
                 : TxnCommands.end(branch.gid(), "--participant " + branch.branch() + "=NAME");
+        // If a commit does not include this branch, its errors are those of another run.
+        boolean isCommit = entry.status().state().isCommit();
         String advice = StuckNote.lastError(entry.status().note(), branch.branch())
+                .filter(_ -> !entry.isMarked() && committed.isPresent() == isCommit)
                 .map(error -> "Remove the cause of its last error: " + SecretMasking.hide(error))
                 .orElseGet(() -> advice(branch, committed.isPresent() ? "committed" + condition : "rolled back"));
         // A participant asks for the outcome itself, even if the coordinator has given up.
