@@ -9,10 +9,10 @@ import static org.springframework.transaction.TransactionDefinition.PROPAGATION_
 import io.coordkit.outbox.Inbox;
 import io.coordkit.runner.RetriedMethodsTest.Service;
 import io.coordkit.testkit.server.CoordkitServers;
+import io.coordkit.txn.ParticipantBusyException;
 import io.coordkit.txn.RefusedException;
 import jakarta.persistence.LockModeType;
 import java.sql.PreparedStatement;
-import io.coordkit.txn.ParticipantBusyException;
 import java.sql.SQLException;
 import java.util.Collections;
 import java.util.List;
