@@ -37,6 +37,9 @@ final class RedisMutexRequest extends RedisRequest {
     /** The earliest end of the lease, by {@link System#nanoTime}, even if a failover loses calls of {@link #keepFor}. */
     private volatile OptionalLong safeUntil = OptionalLong.empty();
 
+    /** When the latest request was sent, by {@link System#nanoTime}. */
+    private volatile long askedAt;
+
     private volatile boolean behindOthers;
     /** Whether this request has ever waited for another client. */
     private volatile boolean contended;
@@ -103,6 +106,7 @@ final class RedisMutexRequest extends RedisRequest {
         maybeQueued |= waits;
         forgetLease();
         long sentAt = System.nanoTime();
+        askedAt = sentAt;
         String stay = Long.toString(waits ? ttl().toMillis() : 0);
         return runRequest(
                 waits,
@@ -157,7 +161,8 @@ final class RedisMutexRequest extends RedisRequest {
     /** Notes the end of the lease, because a reclaim must set it again. */
     @Override
     public synchronized boolean keepAsGranted() {
-        leaseEnd = OptionalLong.of(System.nanoTime() + ttl().toNanos());
+        leaseEnd = OptionalLong.of(askedAt + ttl().toNanos());
+        safeUntil = leaseEnd;
         return true;
     }
 

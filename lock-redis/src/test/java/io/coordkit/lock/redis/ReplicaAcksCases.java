@@ -208,11 +208,13 @@ abstract class ReplicaAcksCases {
     @Test
     void leasesAndExtensions_needTheReplica_butAReleaseWithAMinimumTimeDoesNot() throws Exception {
         Candidacy withoutLease = granted(backend(), "a");
-        Hold hold = bySettings(Map.of("replica-acks", "1"))
-                .mutex("b")
-                .withLease(ofMinutes(1), TTL)
-                .acquire(MAX_WAIT);
+        LockClient client = bySettings(Map.of("replica-acks", "1"));
+        Hold hold = client.mutex("b").withLease(ofMinutes(1), TTL).acquire(MAX_WAIT);
+        Hold withinTtl =
+                client.mutex("c").withLease(ofSeconds(20), ofSeconds(30)).acquire(MAX_WAIT);
         pauseReplica();
+
+        withinTtl.closeAndWait(ofSeconds(10));
 
         assertUnacknowledged(() -> get(withoutLease.keepFor(ofMinutes(1))));
         assertThatThrownBy(() -> hold.extend(ofHours(1)))

@@ -13,6 +13,7 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jdbi.v3.core.Jdbi;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -57,6 +58,38 @@ class MySqlRoundTripsTest {
                 assertThat(least.size()).as("%n%s", RoundTripsTest.show(least)).isEqualTo(expected);
             }
         }
+    }
+
+    /** By {@code executeUpdate}, the driver would invent a second key for a changed row. */
+    @Test
+    void upsertInAStep_hasOneGeneratedKey() throws Exception {
+        String url = Servers.shared()
+                .mySql()
+                .createDatabase("keys_" + UUID.randomUUID().toString().replace('-', '_'));
+        Jdbi.create(url).useHandle(db -> db.execute("CREATE TABLE visit (id SERIAL, page INT UNIQUE, n INT)"));
+        String upsert = "INSERT INTO visit (page, n) VALUES (1, 1) ON DUPLICATE KEY UPDATE n = n + 1";
+        List<Long> keys = new CopyOnWriteArrayList<>();
+        TccSteps<String, Void> steps = TccSteps.of(
+                (step, _) -> {
+                    keys.addAll(step.handle()
+                            .createUpdate(upsert)
+                            .executeAndReturnGeneratedKeys()
+                            .mapTo(Long.class)
+                            .list());
+                    return null;
+                },
+                (_, _, _) -> {},
+                (_, _, _) -> {});
+        try (HikariDataSource pool = new HikariDataSource()) {
+            pool.setJdbcUrl(url);
+            try (Coordkit kit = Coordkit.on(pool).participant(STOCK, steps).open()) {
+                for (String gid : List.of("inserts", "updates")) {
+                    kit.tcc().begin(gid).run(tx -> tx.enlist(STOCK, "atlas")).orElseThrow();
+                }
+            }
+        }
+
+        assertThat(keys).containsExactly(1L, 1L);
     }
 
     /** Narayana's ten statements, and the check for a read-only server. */

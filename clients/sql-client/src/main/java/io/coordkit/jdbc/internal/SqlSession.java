@@ -39,10 +39,18 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
     private boolean hasEnded;
     private boolean runsUserCode;
     private boolean isClosed;
-    /** Whether the transaction of {@code START TRANSACTION} is certainly open. */
-    private volatile boolean isStarted;
+    private volatile Start start = Start.NONE;
     /** Keeps a statement of another thread from following a deadlock before that is noted. */
     private final ReentrantLock userStatements = new ReentrantLock();
+
+    /** The state of a transaction that begins with {@code START TRANSACTION}. */
+    private enum Start {
+        /** There is none, or it may have ended. */
+        NONE,
+        /** It begins with the first statement, because until then the code may set its isolation level. */
+        DUE,
+        OPEN
+    }
 
     /** What is known about the connection, from the best to the worst. */
     enum Health {
@@ -77,50 +85,54 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
     /** Runs the application's code in one transaction, which is rolled back unless the work calls {@link #commit}. */
     public <T> T inTransactionOfUser(StatementSetting setting, Call<T> work) throws SQLException {
         runsUserCode = true;
-        isStarted = state.gainsFromStart() && owner.lendsPlainConnections() && setting.equals(StatementSetting.NONE);
+        if (state.gainsFromStart() && owner.lendsPlainConnections() && setting.equals(StatementSetting.NONE)) {
+            start = Start.DUE;
+        }
         try {
-            return rollingBackUnlessEnded(setting, () -> {
-                if (isStarted) {
-                    execute("START TRANSACTION");
-                }
-                return work.run();
-            });
+            return rollingBackUnlessEnded(setting, work);
         } finally {
-            isStarted = false;
+            start = Start.NONE;
             runsUserCode = false;
         }
     }
 
-    /** Call this after a failure, and before anything that might end the transaction unseen. Sends nothing. */
+    /** Call this after anything that may have ended the transaction, such as a failure. Sends nothing. */
     public void mayHaveEnded() {
-        isStarted = false;
+        start = Start.NONE;
     }
 
-    /** As {@link #mayHaveEnded}, for code whose statements do not pass this class. */
+    /** Call this before anything that may end the transaction and then write, or that does not pass this class. */
     public void switchAutoCommitOff() throws SQLException {
-        mayHaveEnded();
-        var _ = inTurn(() -> true);
+        if (state.gainsFromStart()) {
+            var _ = inTurn(() -> {
+                mayHaveEnded();
+                requireMode();
+                return true;
+            });
+        }
     }
 
     @Override
     public <T> T runForUser(Statement statement, Duration ownLimit, Call<T> call) throws SQLException {
-        return inTurn(() -> super.runForUser(statement, ownLimit, call));
+        Call<T> limited = () -> super.runForUser(statement, ownLimit, call);
+        return state.gainsFromStart() ? inTurn(() -> inMode(limited)) : limited.run();
     }
 
     private <T> T inTurn(Call<T> call) throws SQLException {
-        if (!state.gainsFromStart()) {
-            return call.run();
-        }
         userStatements.lock();
         try {
-            requireMode();
-            return notingFailure(call);
+            return call.run();
         } finally {
             userStatements.unlock();
         }
     }
 
-    private <T> T notingFailure(Call<T> call) throws SQLException {
+    private <T> T inMode(Call<T> call) throws SQLException {
+        requireMode();
+        if (start == Start.DUE) {
+            start = Start.OPEN;
+            execute("START TRANSACTION");
+        }
         try {
             return call.run();
         } catch (SQLException | RuntimeException e) {
@@ -156,7 +168,7 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
             state.end(true);
             return true;
         });
-        isStarted = false;
+        mayHaveEnded();
     }
 
     /**
@@ -178,7 +190,7 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
 
     /** Rolls back what the open transaction has written so far. If that fails, the connection is dropped. */
     public void rollback() {
-        isStarted = false;
+        mayHaveEnded();
         try {
             state.end(false);
         } catch (SQLException | RuntimeException e) { // drivers throw both for a lost connection
@@ -199,14 +211,15 @@ public final class SqlSession extends LimitedStatements implements AutoCloseable
             throw new SQLException("The connection is lost", "08003");
         }
         state.forOwnStatements(!runsUserCode);
-        state.setAutoCommit(!isInTransaction || (isStarted && state.gainsFromStart()));
+        state.setAutoCommit(!isInTransaction || start != Start.NONE);
     }
 
     @Override
     protected <T> T run(@Nullable Statement statement, Call<T> call) throws SQLException {
-        requireMode();
-        hasEnded = false;
-        return notingFailure(() -> super.run(statement, call));
+        return inMode(() -> {
+            hasEnded = false;
+            return super.run(statement, call);
+        });
     }
 
     @Override

@@ -13,6 +13,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLTransactionRollbackException;
+import java.sql.Savepoint;
 import java.sql.Statement;
 import java.util.Optional;
 import javax.sql.DataSource;
@@ -115,6 +116,50 @@ class StartedTransactionTest {
         database.execute("CREATE PROCEDURE again() BEGIN ROLLBACK; " + WRITE + "; END");
 
         assertCommitsNothing((lent, deadlock) -> Statements.on(lent).execute("CALL again()"));
+    }
+
+    @Test
+    void batch_runsWithoutAutoCommit_becauseDriversContinueItAfterADeadlock() throws SQLException {
+        step(lent -> {
+            try (Statement batch = lent.createStatement()) {
+                batch.addBatch("UPDATE t SET n = 1 + @@autocommit");
+                batch.executeBatch();
+            }
+        });
+
+        assertThat(committedWrites()).isOne();
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {false, true})
+    void isolationLevel_canBeSetBeforeTheFirstStatement(boolean inSql) throws SQLException {
+        step(lent -> {
+            if (inSql) {
+                Statements.on(lent).execute("SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
+            } else {
+                lent.setTransactionIsolation(Connection.TRANSACTION_READ_COMMITTED);
+            }
+            assertThat(writesSeenBy(lent)).isZero();
+            database.execute(WRITE);
+            assertThat(writesSeenBy(lent)).isOne();
+        });
+    }
+
+    private static long writesSeenBy(Connection connection) throws SQLException {
+        return Statements.on(connection).one(row -> row.getLong(1), "SELECT n FROM t");
+    }
+
+    @Test
+    void listenerAfterTheCommit_canReturnToItsSavepoint() throws SQLException {
+        afterCommit = lent -> {
+            Savepoint before = lent.setSavepoint();
+            Statements.on(lent).update(WRITE);
+            lent.rollback(before);
+        };
+
+        step(lent -> Statements.on(lent).update(WRITE));
+
+        assertThat(committedWrites()).isOne();
     }
 
     private interface Victim {

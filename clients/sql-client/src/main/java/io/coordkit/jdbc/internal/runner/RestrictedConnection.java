@@ -44,7 +44,16 @@ import org.slf4j.LoggerFactory;
 public final class RestrictedConnection {
     private static final Set<String> FORBIDDEN = Set.of("commit", "rollback", "setAutoCommit", "abort");
     private static final Set<String> ENDS_BATCH = Set.of("executeBatch", "executeLargeBatch", "clearBatch");
-    private static final Set<String> WRITES_ROW = Set.of("insertRow", "updateRow", "deleteRow");
+    /** Calls that need a real transaction. Drivers continue a batch after a deadlock. */
+    private static final Set<String> UNUSUAL = Set.of(
+            "addBatch",
+            "insertRow",
+            "updateRow",
+            "deleteRow",
+            "setSavepoint",
+            "setTransactionIsolation",
+            "setReadOnly");
+
     private static final Method EXECUTE_UPDATE = DriverCalls.method(PreparedStatement.class, "executeUpdate");
     /** The types of objects that use a connection. Subtypes come before their supertypes. */
     private static final List<Class<?>> WRAPPED = List.of(
@@ -150,7 +159,6 @@ public final class RestrictedConnection {
                 cause);
     }
 
-    /** Call this before anything that might end the transaction or write, and is no plain statement. */
     private void beforeUnusualCall() throws SQLException {
         if (owner != null) {
             owner.switchAutoCommitOff();
@@ -300,7 +308,7 @@ public final class RestrictedConnection {
         private @Nullable Object kept(Object proxy, Method method, Object @Nullable [] arguments) throws Throwable {
             String text = WatchedConnection.sql(method, arguments);
             UserSql sql = text == null ? null : keeper.inspect(text);
-            if ((sql != null && !sql.isPlain()) || WRITES_ROW.contains(method.getName())) {
+            if ((sql != null && !sql.isPlain()) || UNUSUAL.contains(method.getName())) {
                 beforeUnusualCall();
             }
             if (target instanceof Connection) {
@@ -312,7 +320,8 @@ public final class RestrictedConnection {
                 } else if (answer instanceof Savepoint) {
                     keeper.failedCalls.savepointSet(answer);
                 }
-                return lent(proxy, answer, sql);
+                boolean hasOptions = arguments != null && arguments.length > 1;
+                return lent(proxy, answer, sql != null && hasOptions ? sql.withOptions() : sql);
             }
             if (sql != null && sql.mayEndTransaction) {
                 watched = true;
@@ -349,7 +358,7 @@ public final class RestrictedConnection {
                     && owner != null
                     && owner.sql().dialect().prefersExecuteUpdate()
                     && prepared != null
-                    && prepared.isPlainWrite();
+                    && prepared.isBareWrite();
         }
 
         private boolean executeAsUpdate() throws Throwable {

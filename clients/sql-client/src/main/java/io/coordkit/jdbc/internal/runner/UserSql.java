@@ -34,10 +34,16 @@ final class UserSql {
     final boolean mayEndTransaction;
 
     private final @Nullable SqlText parsed;
+    private final boolean hasOptions;
     private volatile @Nullable Change change;
 
     /** @param parsed null for a text that {@linkplain TransactionRules#isPlain is plain} */
     UserSql(String sql, @Nullable SqlText parsed, boolean mayEndTransaction) {
+        this(sql, parsed, mayEndTransaction, false);
+    }
+
+    private UserSql(String sql, @Nullable SqlText parsed, boolean mayEndTransaction, boolean hasOptions) {
+        this.hasOptions = hasOptions;
         this.sql = sql;
         this.parsed = parsed;
         this.mayEndTransaction = mayEndTransaction;
@@ -47,10 +53,15 @@ final class UserSql {
         return parsed == null;
     }
 
-    /** Whether this is a single insert, update or delete. */
-    boolean isPlainWrite() {
+    /** Returns this text for a statement with options, such as generated keys. */
+    UserSql withOptions() {
+        return new UserSql(sql, parsed, mayEndTransaction, true);
+    }
+
+    /** Whether this is a single insert, update or delete, whose only result is its count. */
+    boolean isBareWrite() {
         Matcher first = FIRST_WORD.matcher(sql);
-        return isPlain() && first.lookingAt() && first.group("read") == null;
+        return isPlain() && !hasOptions && first.lookingAt() && first.group("read") == null;
     }
 
     /** Whether the text may change rows, as a procedure may too. Sends no statement. */
