@@ -66,6 +66,7 @@ final class LockTable {
         }
     }
 
+    @SuppressWarnings("LockNotBeforeTry") // nothing happens in between that could fail
     private static Sides leases(RedisPeers peers) {
         LockClient ours = peers.locksWithDefaults();
         RedissonClient redisson = peers.redisson();
