@@ -156,9 +156,7 @@ public interface Dialect {
     boolean acceptsWrites(Statements sql, QualifiedTable table) throws SQLException;
 
     /** Whether no write returns rows, and {@code executeUpdate} takes one round trip less than {@code execute}. */
-    default boolean prefersExecuteUpdate() {
-        return false;
-    }
+    boolean prefersExecuteUpdate();
 
     /** Ends the transaction that may be open on a connection without auto-commit. Commits none of its writes. */
     void endAbandonedTransaction(Connection connection) throws SQLException;

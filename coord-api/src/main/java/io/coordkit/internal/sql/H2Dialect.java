@@ -139,6 +139,11 @@ enum H2Dialect implements Dialect {
     }
 
     @Override
+    public boolean prefersExecuteUpdate() {
+        return false;
+    }
+
+    @Override
     public String serverVersion(Statements sql) throws SQLException {
         return sql.connection().getMetaData().getDatabaseProductVersion();
     }

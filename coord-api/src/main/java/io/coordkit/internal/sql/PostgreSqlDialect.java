@@ -183,6 +183,11 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
+    public boolean prefersExecuteUpdate() {
+        return false;
+    }
+
+    @Override
     public String serverVersion(Statements sql) throws SQLException {
         return sql.one(row -> String.valueOf(row.getString(1)), "SELECT version()");
     }
