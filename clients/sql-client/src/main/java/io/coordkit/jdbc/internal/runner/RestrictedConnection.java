@@ -320,8 +320,8 @@ public final class RestrictedConnection {
                 } else if (answer instanceof Savepoint) {
                     keeper.failedCalls.savepointSet(answer);
                 }
-                boolean hasOptions = arguments != null && arguments.length > 1;
-                return lent(proxy, answer, sql != null && hasOptions ? sql.withOptions() : sql);
+                boolean asksForKeys = arguments != null && arguments.length == 2; // as only these overloads do
+                return lent(proxy, answer, sql != null && asksForKeys ? sql.withKeys() : sql);
             }
             if (sql != null && sql.mayEndTransaction) {
                 watched = true;

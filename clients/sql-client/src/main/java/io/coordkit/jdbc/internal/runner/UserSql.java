@@ -34,7 +34,7 @@ final class UserSql {
     final boolean mayEndTransaction;
 
     private final @Nullable SqlText parsed;
-    private final boolean hasOptions;
+    private final boolean asksForKeys;
     private volatile @Nullable Change change;
 
     /** @param parsed null for a text that {@linkplain TransactionRules#isPlain is plain} */
@@ -42,8 +42,8 @@ final class UserSql {
         this(sql, parsed, mayEndTransaction, false);
     }
 
-    private UserSql(String sql, @Nullable SqlText parsed, boolean mayEndTransaction, boolean hasOptions) {
-        this.hasOptions = hasOptions;
+    private UserSql(String sql, @Nullable SqlText parsed, boolean mayEndTransaction, boolean asksForKeys) {
+        this.asksForKeys = asksForKeys;
         this.sql = sql;
         this.parsed = parsed;
         this.mayEndTransaction = mayEndTransaction;
@@ -53,15 +53,15 @@ final class UserSql {
         return parsed == null;
     }
 
-    /** Returns this text for a statement with options, such as generated keys. */
-    UserSql withOptions() {
+    /** Returns this text for a statement that returns generated keys. */
+    UserSql withKeys() {
         return new UserSql(sql, parsed, mayEndTransaction, true);
     }
 
     /** Whether this is a single insert, update or delete, whose only result is its count. */
     boolean isBareWrite() {
         Matcher first = FIRST_WORD.matcher(sql);
-        return isPlain() && !hasOptions && first.lookingAt() && first.group("read") == null;
+        return isPlain() && !asksForKeys && first.lookingAt() && first.group("read") == null;
     }
 
     /** Whether the text may change rows, as a procedure may too. Sends no statement. */
