@@ -8,6 +8,7 @@ import io.coordkit.redis.internal.PrefixedConnection;
 import io.coordkit.redis.internal.RedisAddress;
 import io.coordkit.redis.internal.RedisClients;
 import io.coordkit.redis.internal.RedisConnection;
+import io.coordkit.redis.internal.RedisFailure;
 import io.coordkit.redis.internal.ServerUris;
 import io.coordkit.redis.internal.TlsProbe;
 import java.time.Duration;
@@ -54,7 +55,7 @@ final class RedlockConnection {
             accesses.add(new RedlockNodes.Access(
                     label,
                     () -> PrefixedConnection.of(connect(address, tls, client), prefix),
-                    () -> TlsProbe.answers(label),
+                    () -> TlsProbe.fault(label),
                     isChecked));
         }
         return open(accesses, options, true);
@@ -72,7 +73,7 @@ final class RedlockConnection {
             accesses.add(new RedlockNodes.Access(
                     label,
                     () -> connection,
-                    () -> address.filter(TlsProbe::answers).isPresent()));
+                    () -> address.map(TlsProbe::fault).orElse(Optional.of(RedisFailure.SILENCE))));
         }
         return open(accesses, options, false);
     }

@@ -12,6 +12,7 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.CompletableFuture;
@@ -23,7 +24,6 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
@@ -47,12 +47,14 @@ final class RedlockNodes implements AutoCloseable {
      *
      * @param label the node's name in messages
      * @param connect opens a connection; blocks
-     * @param answers tests with a plain socket whether the server answers; blocks for some seconds at most
+     * @param probe tests the server with a plain socket, and returns what is wrong with it; blocks for some seconds at
+     *     most
      * @param isChecked false for an operator's tool, because the check of a server writes the marker of the node
      */
-    record Access(String label, Supplier<RedisConnection> connect, BooleanSupplier answers, boolean isChecked) {
-        Access(String label, Supplier<RedisConnection> connect, BooleanSupplier answers) {
-            this(label, connect, answers, true);
+    record Access(
+            String label, Supplier<RedisConnection> connect, Supplier<Optional<String>> probe, boolean isChecked) {
+        Access(String label, Supplier<RedisConnection> connect, Supplier<Optional<String>> probe) {
+            this(label, connect, probe, true);
         }
     }
 
@@ -138,7 +140,7 @@ final class RedlockNodes implements AutoCloseable {
         long before = loadedClasses.getAsLong();
         Map<Integer, String> missing = awaitNodes(extraWait);
         while (missing.size() > nodes.size() / 2
-                && missing.size() - answering(accesses, missing) <= nodes.size() / 2
+                && missing.size() - probeSilent(accesses, missing) <= nodes.size() / 2
                 && ticker.getAsLong() - begun < SLOW_START_LIMIT.toNanos()) {
             long now = ticker.getAsLong();
             if (now - since >= START_LIMIT.toNanos()) { // in a shorter time, the number of classes says little
@@ -168,16 +170,22 @@ final class RedlockNodes implements AutoCloseable {
         }
     }
 
-    /** Returns how many of the nodes that are not connected answer on a plain socket. */
-    private long answering(List<Access> accesses, Map<Integer, String> missing) {
-        return missing.entrySet().stream()
-                .filter(node -> node.getValue().equals(RedisFailure.SILENCE))
-                .map(node -> CompletableFuture.supplyAsync(
-                        accesses.get(node.getKey()).answers()::getAsBoolean, connectors))
-                .toList()
-                .stream()
-                .filter(CompletableFuture::join)
-                .count();
+    /**
+     * Tests the silent nodes with a plain socket, and returns how many of them answer there. For the others, replaces
+     * the reason in {@code missing}, because a client library may notice a mistake with TLS only after a long wait.
+     */
+    private int probeSilent(List<Access> accesses, Map<Integer, String> missing) {
+        Map<Integer, CompletableFuture<Optional<String>>> probes = new TreeMap<>();
+        missing.forEach((number, reason) -> {
+            if (reason.equals(RedisFailure.SILENCE)) {
+                probes.put(
+                        number,
+                        CompletableFuture.supplyAsync(accesses.get(number).probe(), connectors));
+            }
+        });
+        probes.forEach((number, probe) -> probe.join().ifPresent(fault -> missing.put(number, fault)));
+        return (int)
+                probes.values().stream().filter(probe -> probe.join().isEmpty()).count();
     }
 
     /**

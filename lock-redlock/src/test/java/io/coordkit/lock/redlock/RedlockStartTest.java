@@ -8,6 +8,8 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.config.internal.TlsSettings;
 import io.coordkit.lock.Locks;
 import io.coordkit.redis.internal.RedisConnection;
+import io.coordkit.redis.internal.RedisFailure;
+import io.coordkit.redis.internal.TlsProbe;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.server.RedisServer;
 import io.coordkit.testkit.server.Servers;
@@ -17,7 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicLong;
-import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
@@ -48,9 +50,9 @@ class RedlockStartTest {
     @Test
     void startLimit_excludesLoadingOfClasses() {
         CountDownLatch loaded = new CountDownLatch(1);
-        BooleanSupplier answers = () -> {
+        Supplier<Optional<String>> answers = () -> {
             loaded.countDown();
-            return true;
+            return Optional.empty();
         };
         open(loaded, answers, new AtomicLong()).close();
     }
@@ -59,24 +61,35 @@ class RedlockStartTest {
     @Test
     void processThatLoadsNoClasses_getsNoExtraTime() {
         CountDownLatch never = new CountDownLatch(1);
-        assertThatThrownBy(() -> open(never, () -> true, null)).isInstanceOf(BackendUnreachableException.class);
+        assertThatThrownBy(() -> open(never, Optional::empty, null)).isInstanceOf(BackendUnreachableException.class);
         never.countDown();
     }
 
     @Test
     void silentNodes_areReportedAfterStartLimit() {
         CountDownLatch never = new CountDownLatch(1);
-        assertThatThrownBy(() -> open(never, () -> false, new AtomicLong()))
+        assertThatThrownBy(() -> open(never, () -> Optional.of(RedisFailure.SILENCE), new AtomicLong()))
                 .isInstanceOf(BackendUnreachableException.class)
                 .hasMessageContainingAll("3 of 3 nodes", "no answer in time");
         never.countDown();
     }
 
+    @Test
+    void tlsMismatch_isReportedWhileTheClientLibraryStillWaits() {
+        CountDownLatch never = new CountDownLatch(1);
+        String withTls = nodes.uris().getFirst().replace("redis:", "rediss:");
+        assertThatThrownBy(() -> open(never, () -> TlsProbe.fault(withTls), null))
+                .isInstanceOf(BackendUnreachableException.class)
+                .hasMessageContaining("does not speak TLS");
+        never.countDown();
+    }
+
     /** @param classes the number of loaded classes, which grows with each call; null if no classes are loaded */
-    private static RedlockNodes open(CountDownLatch loaded, BooleanSupplier answers, @Nullable AtomicLong classes) {
+    private static RedlockNodes open(
+            CountDownLatch loaded, Supplier<Optional<String>> probe, @Nullable AtomicLong classes) {
         return RedlockNodes.open(
                 nodes.uris().stream()
-                        .map(uri -> new RedlockNodes.Access(uri, () -> connect(uri, loaded), answers))
+                        .map(uri -> new RedlockNodes.Access(uri, () -> connect(uri, loaded), probe))
                         .toList(),
                 RedlockOptions.DEFAULTS,
                 System::nanoTime,

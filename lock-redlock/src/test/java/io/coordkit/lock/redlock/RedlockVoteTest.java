@@ -189,7 +189,7 @@ class RedlockVoteTest {
                                 uri,
                                 () -> RedlockConnection.connect(
                                         RedlockConnection.node(uri), TlsSettings.NONE, Optional.empty()),
-                                () -> TlsProbe.answers(uri)))
+                                () -> TlsProbe.fault(uri)))
                         .toList(),
                 OPTIONS,
                 System::nanoTime,

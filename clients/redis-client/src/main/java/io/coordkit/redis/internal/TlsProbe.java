@@ -27,13 +27,24 @@ public final class TlsProbe {
     private TlsProbe() {}
 
     /**
-     * Whether a server answers at the URI and uses TLS exactly if the URI says so.
+     * Returns empty if a server answers at the URI and uses TLS exactly if the URI says so. Otherwise describes the
+     * mistake with TLS, or returns {@link RedisFailure#SILENCE}.
      *
      * @param uri {@code redis://host:port}, or {@code rediss://} for TLS
      */
-    public static boolean answers(String uri) {
+    public static Optional<String> fault(String uri) {
         URI address = URI.create(uri);
-        return speaks(address, isTls(address));
+        boolean tls = isTls(address);
+        if (speaks(address, tls)) {
+            return Optional.empty();
+        }
+        if (!speaks(address, !tls)) {
+            return Optional.of(RedisFailure.SILENCE);
+        }
+        return Optional.of("port " + address.getPort()
+                + (tls
+                        ? " does not speak TLS. Use the TLS port, or a URI scheme without TLS, such as redis"
+                        : " speaks TLS. Use a URI scheme with TLS, such as rediss"));
     }
 
     /**
@@ -42,16 +53,9 @@ public final class TlsProbe {
      */
     public static Optional<String> mismatch(List<String> uris) {
         for (String uri : uris) {
-            URI address = URI.create(uri);
-            boolean tls = isTls(address);
-            if (speaks(address, tls)) {
-                return Optional.empty();
-            }
-            if (speaks(address, !tls)) {
-                return Optional.of("port " + address.getPort()
-                        + (tls
-                                ? " does not speak TLS. Use the TLS port, or a URI scheme without TLS, such as redis"
-                                : " speaks TLS. Use a URI scheme with TLS, such as rediss"));
+            Optional<String> fault = fault(uri);
+            if (!fault.equals(Optional.of(RedisFailure.SILENCE))) {
+                return fault;
             }
         }
         return Optional.empty();
