@@ -3,7 +3,11 @@
 # The download comes from Apache's archive, or from the Maven repository that MVNW_REPOURL names.
 set -eu
 
-if command -v mvn >/dev/null; then
+if mvn=$(command -v mvn); then
+    # The name of a jar usually tells the version. That saves the start of a JVM.
+    for core in "$(dirname "$(readlink -f "$mvn")")"/../lib/maven-core-3.[1-9][0-9].*.jar; do
+        [ ! -f "$core" ] || exec mvn "$@"
+    done
     case $(mvn --batch-mode --version 2>/dev/null) in
         *'Apache Maven '[12].* | *'Apache Maven 3.'[0-9].*) ;;
         *) exec mvn "$@" ;;
