@@ -24,9 +24,12 @@ class MySqlGroupTest {
             Statements sql = Statements.on(operator);
             Dialect dialect = sql.dialect();
             String addColumn = "ALTER TABLE coordkit_lock ADD COLUMN note INT";
+            ServerTraits alone = dialect.traits(sql);
+            assertThat(alone.hasSeveralWriters()).isFalse();
+            assertThat(alone.freshReads().set()).isEmpty();
             sql.execute("INSTALL PLUGIN group_replication SONAME 'group_replication.so'");
             sql.execute("SET GLOBAL group_replication_single_primary_mode = OFF");
-            assertThat(dialect.traits(sql)).isEqualTo(ServerTraits.ORDINARY); // the server is in no group yet
+            assertThat(dialect.traits(sql)).isEqualTo(alone); // the server is in no group yet
 
             sql.execute("SET GLOBAL group_replication_group_name = '11111111-2222-3333-4444-555555555555'");
             Locks.open(server.jdbcUrl("shop")).close();
@@ -37,7 +40,7 @@ class MySqlGroupTest {
             assertThatThrownBy(() -> dialect.alterInPlace(sql, addColumn)).hasMessageContaining("several primaries");
 
             sql.execute("SET GLOBAL group_replication_single_primary_mode = ON");
-            assertThat(dialect.traits(sql)).isEqualTo(ServerTraits.ORDINARY);
+            assertThat(dialect.traits(sql)).isEqualTo(alone);
             dialect.alterInPlace(sql, addColumn);
         }
     }
