@@ -164,8 +164,9 @@ public final class SnapshotWatch {
 
     /** Says how to avoid a snapshot that is older than a lock. */
     public static String remedy() {
-        return "Take the lock before the transaction, or use READ_COMMITTED. In Spring, set"
-                + " @Transactional(isolation = READ_COMMITTED) on the outermost method";
+        return "Take the lock before the transaction, or use READ_COMMITTED. Set that level on the connection pool,"
+                + " or with @Transactional(isolation = READ_COMMITTED) on the method that begins the transaction."
+                + " In a step, local work, inbox.once or outbox.inTransaction, only the pool's level counts";
     }
 
     void beforeStatement(SnapshotConnection connection, String sql) throws SQLException {

@@ -176,8 +176,9 @@ final class TwoPhaseRun implements TwoPhaseCall, Branches.Opener {
                         .filter(caller -> !(caller instanceof OwnTransaction own && own.isBody()))
                         .isPresent()) {
             throw new IllegalStateException("Transaction '" + gid + "' was not run. It would commit on its own, even if"
-                    + " the transaction around it is rolled back. Remove @Transactional from the caller: the body is"
-                    + " a transaction itself. If the caller only reads, mark it as readOnly");
+                    + " the transaction around it is rolled back. Call run outside of that transaction, because the"
+                    + " body is a transaction itself. In Spring, remove @Transactional from the caller. If the caller"
+                    + " only reads, mark it as readOnly");
         }
     }
 

@@ -164,11 +164,11 @@ public final class CoordinatorEngine implements AutoCloseable {
             }
         }
         throw new IllegalStateException("Transaction '" + gid + "' was not run. It must commit with"
-                + " the transaction around it, but the log is not in that transaction's database. Keep the log"
-                + " there, as with coordkit.tcc.log=app:database, or under JTA with Jta.dataSource."
-                + " Or call run outside of the transaction, for"
-                + " example in a method with propagation NOT_SUPPORTED. If the transaction only reads, mark it"
-                + " as readOnly");
+                + " the transaction around it, but the log's data source takes no part in that transaction. Keep the"
+                + " log in that transaction's database, as with coordkit.tcc.log=app:database. Under JTA, give"
+                + " Coordkit a Jta.dataSource, and in a two-phase body a source from XaDatabase.joining."
+                + " Or call run outside of the transaction, for example in a method with propagation NOT_SUPPORTED."
+                + " If the transaction only reads, mark it as readOnly");
     }
 
     /** Whether the commit of this gid waits for the end of a transaction of this thread. */

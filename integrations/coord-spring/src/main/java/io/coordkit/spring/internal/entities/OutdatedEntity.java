@@ -98,7 +98,7 @@ final class OutdatedEntity implements EntityEntryExtraState {
         } else if (inUse.isPresent() && !locksRow) {
             throw new IllegalStateException("Finding " + entry.getEntityName() + " under lock '" + inUse.get()
                     + "' is rejected, because the entity was loaded before the lock and could not be reloaded. "
-                    + SnapshotWatch.remedy() + ", and change the entity only under the lock. On MySQL and MariaDB,"
+                    + SnapshotWatch.remedy() + ". Change the entity only under the lock. On MySQL and MariaDB,"
                     + " you can also find it with PESSIMISTIC_WRITE");
         }
     }
@@ -180,7 +180,7 @@ final class OutdatedEntity implements EntityEntryExtraState {
         return new OptimisticLockException(entry.getEntityName() + " was loaded before lock '" + lock
                 + "' and could not be reloaded. Since it was loaded, another transaction or a statement of this one"
                 + " has changed its row or one of its collections. " + SnapshotWatch.remedy()
-                + ", and change the entity only under the lock");
+                + ". Change the entity only under the lock");
     }
 
     private static boolean isChanged(PersistentCollection<?> collection, @Nullable CollectionEntry known) {
