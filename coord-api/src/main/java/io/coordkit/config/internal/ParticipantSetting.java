@@ -2,6 +2,7 @@ package io.coordkit.config.internal;
 
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /** The settings of participants. */
 public final class ParticipantSetting {
@@ -15,8 +16,8 @@ public final class ParticipantSetting {
             .help("How long after a try a participant sends an outcome query, if the reservation is still open");
     public static final Setting<Duration> RETENTION = TABLE.duration("retention", "8d", "1m", null)
             .help("How long participants keep their guard rows, which make retried calls idempotent. It must be"
-                    + " longer than the `retention` of all coordinators. Participants of sagas accept `10m` to"
-                    + " `3660d`.");
+                    + " longer than the `retention` of all coordinators. If you raise `coordkit.tcc.retention` in the"
+                    + " same service, the default is one day more. Participants of sagas accept `10m` to `3660d`.");
     public static final Setting<String> LOG_URL = TABLE.text("logs.<name>.url", "URI")
             .range("as for TCC participants, or `app:name` of a `Tcc` or `InquiryEndpoint`")
             .help("Where participants send outcome queries for this transaction log");
@@ -27,4 +28,9 @@ public final class ParticipantSetting {
     }
 
     private ParticipantSetting() {}
+
+    /** Returns a retention that outlasts the log's, or empty if the default does. A retry would otherwise run again. */
+    public static Optional<Duration> retentionAbove(Duration ofLog) {
+        return Optional.of(ofLog.plusDays(1)).filter(longer -> longer.compareTo(RETENTION.byDefault()) > 0);
+    }
 }

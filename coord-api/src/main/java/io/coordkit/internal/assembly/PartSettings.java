@@ -8,6 +8,7 @@ import io.coordkit.config.internal.KeyPrefix;
 import io.coordkit.config.internal.ParticipantSetting;
 import io.coordkit.config.internal.SegmentSetting;
 import io.coordkit.config.internal.SpellingSuggestion;
+import io.coordkit.config.internal.TccSetting;
 import io.coordkit.id.internal.IdView;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.internal.NamedLogs;
@@ -168,6 +169,12 @@ public record PartSettings(ServiceDescription service, KitRuntime runtime, PartC
         Map<String, String> defaults = shared(all);
         if (part.equals("tcc") || part.equals("two-phase")) {
             defaults.put("home", home(part));
+        }
+        if (part.equals("participants")) {
+            TccSetting.RETENTION
+                    .find(all.below("tcc"))
+                    .flatMap(ParticipantSetting::retentionAbove)
+                    .ifPresent(longer -> defaults.put("retention", longer.toString()));
         }
         if (service.database != null) {
             if (part.startsWith(IDS)) {
