@@ -23,9 +23,16 @@ import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import javax.sql.DataSource;
+import org.apache.ibatis.annotations.CacheNamespace;
+import org.apache.ibatis.annotations.Select;
+import org.apache.ibatis.annotations.Update;
+import org.apache.ibatis.session.SqlSessionFactory;
 import org.hibernate.Hibernate;
 import org.junit.jupiter.api.Test;
+import org.mybatis.spring.SqlSessionFactoryBean;
+import org.mybatis.spring.SqlSessionTemplate;
 import org.springframework.context.ConfigurableApplicationContext;
+import org.springframework.context.annotation.Bean;
 import org.springframework.dao.DataIntegrityViolationException;
 import org.springframework.dao.OptimisticLockingFailureException;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -55,9 +62,27 @@ abstract class SpanningContract extends SpringScenarios {
         public void free(String id) {}
     }
 
+    @CacheNamespace
+    interface CachedAccounts {
+        @Select("SELECT balance FROM account WHERE id = 1")
+        int balance();
+
+        @Update("UPDATE account SET balance = balance - #{amount} WHERE id = 1")
+        void debit(int amount);
+    }
+
+    static class MyBatis {
+        @Bean
+        SqlSessionFactoryBean sessions(DataSource north) {
+            SqlSessionFactoryBean sessions = new SqlSessionFactoryBean();
+            sessions.setDataSource(north);
+            return sessions;
+        }
+    }
+
     @Override
     ConfigurableApplicationContext run() {
-        return Bank.builder(databases, Bank.Pools.class, Bank.class, Stock.class)
+        return Bank.builder(databases, Bank.Pools.class, Bank.class, Stock.class, MyBatis.class)
                 .properties(Bank.DECLARED)
                 .properties(
                         "coordkit.tcc.log=app:north",
@@ -85,6 +110,25 @@ abstract class SpanningContract extends SpringScenarios {
         beans.getBean(Stock.class).step = step;
         var stock = beans.getBean(Participants.class).type("stock", String.class, Void.class);
         return kit().tcc().begin(newId()).timeout(MAX_WAIT).run(order -> order.enlist(stock, "pen"));
+    }
+
+    @Test
+    void theSecondLevelCacheOfMyBatis_keepsNothingOfARetriedRun() throws Exception {
+        SqlSessionFactory sessions = beans.getBean(SqlSessionFactory.class);
+        sessions.getConfiguration().addMapper(CachedAccounts.class);
+        CachedAccounts accounts = new SqlSessionTemplate(sessions).getMapper(CachedAccounts.class);
+        String gid = newId();
+
+        for (int expected : List.of(90, 80)) {
+            inBody(gid, () -> {
+                        accounts.debit(10);
+                        assertThat(accounts.balance()).isEqualTo(expected);
+                        south.update("UPDATE account SET balance = balance + 10");
+                    })
+                    .orElseThrow();
+        }
+
+        assertThat(accounts.balance()).isEqualTo(90);
     }
 
     @Test

@@ -2,6 +2,7 @@ package io.coordkit.spring.internal.fresh;
 
 import io.coordkit.lock.LockClient;
 import io.coordkit.spring.internal.entities.SharedCaches;
+import io.coordkit.txn.TwoPhase;
 import java.util.Arrays;
 import java.util.function.UnaryOperator;
 import javax.sql.DataSource;
@@ -44,8 +45,8 @@ final class FreshReadsPostProcessor implements BeanPostProcessor, SmartInitializ
         if (bean instanceof DataSource source && hasLocks()) {
             return proxies().forBean(source);
         }
-        if (SessionCaches.HAS_MYBATIS && MyBatisCaches.isFactory(bean) && hasLocks()) {
-            MyBatisCaches.bypassUnderLocks(bean);
+        if (SessionCaches.HAS_MYBATIS && MyBatisCaches.isFactory(bean) && (hasLocks() || hasTwoPhase())) {
+            MyBatisCaches.addBypass(bean);
         }
         return bean;
     }
@@ -66,6 +67,10 @@ final class FreshReadsPostProcessor implements BeanPostProcessor, SmartInitializ
     private boolean hasLocks() {
         return Arrays.stream(BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, LockClient.class, true, false))
                 .anyMatch(name -> !name.equals(SWITCHED_OFF));
+    }
+
+    private boolean hasTwoPhase() {
+        return BeanFactoryUtils.beanNamesForTypeIncludingAncestors(beans, TwoPhase.class, true, false).length > 0;
     }
 
     private boolean hasJta() {

@@ -1,8 +1,11 @@
 package io.coordkit.spring.internal.fresh;
 
+import io.coordkit.internal.framework.OwnTransaction;
+import io.coordkit.internal.framework.TransactionScope;
 import io.coordkit.lock.internal.engine.LocksInUse;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
+import java.util.Optional;
 import org.apache.ibatis.cache.Cache;
 import org.apache.ibatis.cache.CacheKey;
 import org.apache.ibatis.executor.Executor;
@@ -22,7 +25,11 @@ import org.jspecify.annotations.Nullable;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
-/** Keeps the local cache and the second-level caches of MyBatis from serving code under a lock. Stateless. */
+/**
+ * Keeps the local cache and the second-level caches of MyBatis from serving code under a lock. A two-phase
+ * transaction bypasses the second-level caches too, because MyBatis fills them before the databases have voted.
+ * Stateless.
+ */
 final class MyBatisCaches {
     private static final String HOLDER = "org.mybatis.spring.SqlSessionHolder";
 
@@ -41,7 +48,7 @@ final class MyBatisCaches {
         return bean instanceof SqlSessionFactory;
     }
 
-    static void bypassUnderLocks(Object factory) {
+    static void addBypass(Object factory) {
         Configuration settings = ((SqlSessionFactory) factory).getConfiguration();
         if (settings != null && settings.getInterceptors().stream().noneMatch(Bypass.class::isInstance)) {
             settings.addInterceptor(new Bypass(settings)); // a mock has no settings
@@ -75,10 +82,15 @@ final class MyBatisCaches {
 
         @Override
         public @Nullable Object intercept(Invocation call) throws Throwable {
-            if (LocksInUse.any()) {
+            Optional<OwnTransaction> twoPhase = TransactionScope.active();
+            boolean isLocked = LocksInUse.any();
+            if (isLocked || twoPhase.isPresent()) {
                 MappedStatement query = (MappedStatement) call.getArgs()[0];
                 if (query.getResultMaps().stream().anyMatch(ResultMap::hasNestedQueries)) {
-                    clearAll();
+                    if (isLocked) {
+                        clearAll();
+                    }
+                    twoPhase.ifPresent(open -> open.afterEnd(this::clearAll));
                 }
                 if (query.getCache() != null && query.isUseCache()) {
                     call.getArgs()[0] = withoutCache(query);
