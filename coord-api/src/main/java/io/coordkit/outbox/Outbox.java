@@ -48,6 +48,9 @@ public interface Outbox extends MessageWriter, AutoCloseable {
      * begins at once. If the work throws an exception, the transaction is rolled back. After a deadlock or a
      * serialization failure, the work runs again.
      *
+     * <p>If this thread already has a writing transaction on that database, such as a step or a {@code @Transactional}
+     * method, the work joins it. It then runs once, and its failure makes that transaction roll back.
+     *
      * <p>If a JPA transaction manager uses its own connection, a statement of JPA can end the transaction early on
      * MySQL and MariaDB. This method then fails. But it cannot notice that early end if the work has run DDL or called
      * a stored procedure on the connection that it gets.

@@ -597,9 +597,12 @@ abstract class JoiningContract {
     }
 
     @Test
-    void inTransaction_isRejected_becauseItWouldCommitAlone() {
-        assertThatThrownBy(() -> bank.transfer(0, () -> bank.kit.outbox().inTransaction(connection -> 1)))
-                .hasMessageContaining("would commit on its own");
+    void inTransaction_joinsTheBody() {
+        assertAtomic(() -> bank.kit.outbox().inTransaction(connection -> {
+            try (Statement statement = connection.createStatement()) {
+                return statement.executeUpdate(DEBIT);
+            }
+        }));
     }
 
     @Test

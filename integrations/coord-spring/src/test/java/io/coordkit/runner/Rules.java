@@ -195,7 +195,7 @@ final class Rules {
         });
         assertThat(invoices.queryForList("SELECT id FROM invoice WHERE id = ?", cell.id()))
                 .isEmpty();
-        if (shop.stack.hasJta() && cell.place() != Place.ONCE && !joinsCaller) { // once joins too
+        if (shop.stack.hasJta() && !joinsCaller && cell.place() != Place.ONCE && cell.place() != Place.IN_TRANSACTION) {
             Cell outer = cell.another();
             JtaApplication.inTransaction(() -> {
                 shop.entities().find(Account.class, outer.id()).effects++;

@@ -198,23 +198,29 @@ class RunnerSurroundingsTest {
 
     @ParameterizedTest
     @EnumSource
-    void inTransaction_commitsOnItsOwn_insideAnOpenTransaction(Stack stack) {
+    void inTransaction_joinsAnOpenTransaction(Stack stack) {
         Shop shop = shop(stack, Server.POSTGRESQL);
-        Cell inner = new Cell(shop, Place.IN_TRANSACTION);
+        for (Place place : List.of(Place.OWN_WRITES, Place.IN_TRANSACTION)) {
+            Cell undone = new Cell(shop, Place.IN_TRANSACTION);
+            new Cell(shop, place).assertFails("no paper", _ -> {
+                assertThat(undone.call(_ -> {})).isNull();
+                throw new SQLException("no paper");
+            });
+            undone.assertEffects(0);
 
-        new Cell(shop, Place.OWN_WRITES).assertFails("no paper", connection -> {
-            inner.assertCommits(1, same -> {});
-            throw new SQLException("no paper");
-        });
+            Cell kept = undone.another();
+            new Cell(shop, place)
+                    .assertCommits(1, _ -> assertThat(kept.call(_ -> {})).isNull());
+            kept.assertEffects(1);
+        }
 
-        if (inner.hasSpring()) {
-            new Cell(shop, Place.LOCAL_STEP)
-                    .assertFails(
-                            "Call send without", connection -> shop.kit.outbox().inTransaction(same -> true));
+        if (stack.hasSpring()) {
+            Cell inner = new Cell(shop, Place.IN_TRANSACTION);
             shop.template(PROPAGATION_REQUIRED).executeWithoutResult(status -> {
-                inner.another().assertCommits(1, same -> {});
+                assertThat(inner.call(_ -> {})).isNull();
                 status.setRollbackOnly();
             });
+            inner.assertEffects(0);
         }
         assertThat(TransactionSynchronizationManager.getResourceMap()).isEmpty();
     }

@@ -194,7 +194,10 @@ final class OpenOutbox implements Outbox, ApplicationInbox, WorkGate.Owner, Heal
     @Override
     public <T extends @Nullable Object> T inTransaction(Work<T> work) throws SQLException {
         requireOpen();
-        transactions.callers().requireNoJoinedBody("outbox.inTransaction", "Call send without it");
+        Connection open = transactions.callers().writing().orElse(null);
+        if (open != null) {
+            return transactions.callers().store(open, "outbox.inTransaction", _ -> work.run(open));
+        }
         return transactions.run("outbox.inTransaction", new UserCodeRunner.Work<T>() {
             @Override
             public T run(LocalTransaction local) throws SQLException {

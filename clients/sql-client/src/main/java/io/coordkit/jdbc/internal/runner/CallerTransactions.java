@@ -4,7 +4,6 @@ import io.coordkit.internal.WorkGate;
 import io.coordkit.internal.framework.ApplicationFramework;
 import io.coordkit.internal.framework.Frameworks;
 import io.coordkit.internal.framework.JoiningSource;
-import io.coordkit.internal.framework.OwnTransaction;
 import io.coordkit.internal.framework.ThreadTransaction;
 import io.coordkit.internal.framework.TransactionScope;
 import io.coordkit.internal.sql.Dialect;
@@ -80,18 +79,6 @@ public final class CallerTransactions {
             ended.get().commit();
         }
         return ended;
-    }
-
-    /** Rejects a call that commits on its own, if the data source joins a two-phase body on this thread. */
-    public void requireNoJoinedBody(String call, String remedy) {
-        Optional<OwnTransaction> body = TransactionScope.bodies()
-                .filter(each -> each.connection(source).isPresent())
-                .findFirst();
-        if (body.isPresent()) {
-            throw new IllegalStateException(
-                    call + " would commit on its own, although its data source joins transaction '"
-                            + body.get().name() + "'. " + remedy + ", to join that transaction");
-        }
     }
 
     /**

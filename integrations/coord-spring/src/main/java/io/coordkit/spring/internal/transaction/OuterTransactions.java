@@ -170,8 +170,8 @@ final class OuterTransactions implements AutoCloseable {
             if (isOfStarter && each instanceof TransactionBoundary open && open.refusesNesting()) {
                 throw open.forbidden(
                         "This call would commit on its own, and be repeated with the step or the work around"
-                                + " it. Call send without inTransaction, so that the message joins the current"
-                                + " transaction");
+                                + " it. Keep the outbox on the data source of that step or work, so that the call"
+                                + " joins its transaction");
             }
         }
     }
