@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.coordkit.internal.framework.ThreadTransaction;
+import io.coordkit.lock.Hold;
+import io.coordkit.lock.LockClient;
+import io.coordkit.lock.Locks;
+import io.coordkit.lock.Mutex;
 import io.coordkit.testkit.ChildJvm;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.CoordkitServers;
@@ -26,6 +30,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.FutureTask;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
@@ -110,6 +115,34 @@ abstract class TccInTransactionContract {
             assertThat(shop.sell("refused")).isInstanceOf(Outcome.Aborted.class);
         });
         assertThat(shop.state("first")).isEqualTo(FREE);
+    }
+
+    @ParameterizedTest
+    @MethodSource("stacks")
+    void failedConfirm_keepsAnUnlockedLock_untilItsRetrySucceeds(Stack stack) throws Exception {
+        Bookshop shop = shop(stack);
+        AtomicBoolean isDown = new AtomicBoolean(true);
+        shop.beforeStep = (id, step) -> {
+            if (id.equals("late") && step.equals("stock sold") && isDown.get()) {
+                throw new Bookshop.Failure();
+            }
+        };
+        try (LockClient locks = Locks.open("memory:" + UUID.randomUUID())) {
+            Mutex book = locks.mutex("book");
+            assertThat(shop.inTransaction(() -> {
+                        try (Hold _ = book.acquire(Shop.MAX_WAIT)) {
+                            shop.sell("late").orElseThrow();
+                        }
+                        shop.storeOrder("late");
+                    }))
+                    .isNull();
+            assertThat(book.tryAcquire()).isEmpty();
+
+            isDown.set(false);
+            try (Hold _ = book.acquire(Shop.MAX_WAIT)) {
+                assertThat(shop.state("late")).isEqualTo(SOLD);
+            }
+        }
     }
 
     @Test

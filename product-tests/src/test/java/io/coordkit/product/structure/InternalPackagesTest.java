@@ -47,6 +47,7 @@ class InternalPackagesTest {
                     .mayUse("txn.coordinator.internal txn.coordinator.internal.settings txn.core.internal"),
             modules("txn-tcc txn-2pc txn-saga").mayUse("txn.core.internal.participant"),
             modules("txn-core").mayUse("jdbc.internal.search"),
+            modules("txn-core").mayUse("lock.internal.engine"), // keeps the caller's locks until a commit is visible
             modules("txn-saga txn-outbox").mayUse("jdbc.internal.claims"),
             modules("txn-2pc").mayUse("jdbc.internal.xa"),
             modules("sql-client txn-2pc coord-spring").mayUse("internal.snapshot"),

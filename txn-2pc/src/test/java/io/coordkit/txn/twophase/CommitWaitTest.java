@@ -5,6 +5,10 @@ import static java.nio.charset.StandardCharsets.UTF_8;
 import static java.util.concurrent.TimeUnit.SECONDS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.coordkit.lock.Hold;
+import io.coordkit.lock.LockClient;
+import io.coordkit.lock.Locks;
+import io.coordkit.lock.Mutex;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.TwoPhase;
 import io.coordkit.txn.spi.BranchEndpoint;
@@ -97,6 +101,24 @@ class CommitWaitTest extends TwoPhaseFixture {
         commitGoesOn.complete(true);
         commitFails.set(false);
         await("the commit is retried", () -> !items(stock).isEmpty());
+    }
+
+    @Test
+    void failedAttempt_keepsTheCallersLock_untilTheCommitIsVisible() throws Exception {
+        commitFails.set(true);
+        try (LockClient locks = Locks.open("memory:" + gid)) {
+            Mutex mutex = locks.mutex("stock");
+            try (Hold _ = mutex.acquire(SECOND)) {
+                assertCommittedButNotVisible(run(open(patient())));
+            }
+            assertThat(mutex.tryAcquire()).isEmpty();
+
+            commitGoesOn.complete(true);
+            commitFails.set(false);
+            try (Hold _ = mutex.acquire(MAX_WAIT)) {
+                assertThat(items(stock)).containsExactly("b");
+            }
+        }
     }
 
     @Test

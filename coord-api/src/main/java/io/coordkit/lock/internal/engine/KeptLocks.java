@@ -47,7 +47,7 @@ final class KeptLocks {
         } catch (IllegalStateException closedMeanwhile) {
             return;
         }
-        kept.awaitCommit();
+        kept.keepForThisThread();
         Thread thread = Thread.currentThread();
         byThread.compute(thread, (_, known) -> {
             Map<LockId.Lock, LockHold> own = known == null ? new ConcurrentHashMap<>() : known;

@@ -149,6 +149,14 @@ final class LockHold implements Hold, AwaitedRelease {
         return this;
     }
 
+    /** Notes that this hold stays open only until the current thread's transaction ends. */
+    void keepForThisThread() {
+        awaitCommit();
+        LocksInUse mine = LocksInUse.ofThisThread();
+        users = mine;
+        mine.addKept(this);
+    }
+
     /** Notes that this hold stays open only until a transaction ends. */
     void awaitCommit() {
         awaitsCommit = true;

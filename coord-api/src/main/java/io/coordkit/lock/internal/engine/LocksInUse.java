@@ -1,13 +1,17 @@
 package io.coordkit.lock.internal.engine;
 
 import io.coordkit.internal.framework.Frameworks;
+import io.coordkit.lock.LockLostException;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
+import java.util.HashSet;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedSet;
+import java.util.Set;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,6 +25,9 @@ public final class LocksInUse {
     private static final int MIN_CLEANUP_SIZE = 64;
 
     private final SequencedSet<LockHold> holds = new LinkedHashSet<>();
+
+    /** The locks that the code has unlocked, but that its open transaction keeps. */
+    private final Set<LockHold> kept = new HashSet<>(0);
 
     /** The holds of the running {@link #together}. Only for the thread itself. */
     private @Nullable List<LockHold> arriving;
@@ -45,6 +52,31 @@ public final class LocksInUse {
     /** Whether this thread's code works under any lock. */
     public static boolean any() {
         return grantedAfter(System.nanoTime() - Long.MAX_VALUE / 2).isPresent();
+    }
+
+    /**
+     * Keeps this thread's locks held until the result runs, even if the code unlocks them or its transaction ends. The
+     * result does not block, and is empty if there is no lock.
+     */
+    public static Optional<Runnable> keepAll() {
+        LocksInUse mine = find();
+        List<LockHold> further = new ArrayList<>();
+        for (LockHold hold : mine == null ? List.<LockHold>of() : mine.held()) {
+            try {
+                LockHold again = hold.reenter();
+                again.awaitCommit();
+                further.add(again);
+            } catch (LockLostException | IllegalStateException _) {
+                // It was lost or closed meanwhile, so there is nothing to keep.
+            }
+        }
+        return further.isEmpty() ? Optional.empty() : Optional.of(() -> further.forEach(LockHold::closeAtOnce));
+    }
+
+    private synchronized List<LockHold> held() {
+        return Stream.concat(holds.stream(), kept.stream())
+                .filter(LockHold::isInUse)
+                .toList();
     }
 
     private synchronized Optional<String> firstAfter(long time) {
@@ -119,6 +151,12 @@ public final class LocksInUse {
 
     synchronized void remove(LockHold hold) {
         holds.remove(hold);
+        kept.remove(hold);
+    }
+
+    /** Adds a hold that the thread's open transaction keeps. Call {@link #remove} when it closes. */
+    synchronized void addKept(LockHold hold) {
+        kept.add(hold);
     }
 
     private static @Nullable LocksInUse find() {

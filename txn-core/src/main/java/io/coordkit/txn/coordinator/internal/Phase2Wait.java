@@ -104,8 +104,9 @@ final class Phase2Wait {
         if (!uncommitted.isEmpty() && warnings.tryPass()) {
             log.warn(
                     "Transaction {} is committed, but its writes are not visible yet in {}. The confirms or commits"
-                            + " there are retried. Until then, a plain read returns old values, also under a lock. Check"
-                            + " that these participants or databases are up and not too slow. For the progress, run: {}",
+                            + " there are retried. Until then, a plain read returns old values, and the caller's locks"
+                            + " stay held. Check that these participants or databases are up and not too slow, and"
+                            + " that no confirm needs such a lock. For the progress, run: {}",
                     gid,
                     uncommitted,
                     TxnCommands.show(gid));

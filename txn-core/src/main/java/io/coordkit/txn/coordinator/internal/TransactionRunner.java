@@ -19,6 +19,7 @@ import io.coordkit.txn.spi.TxnRecord;
 import java.time.Duration;
 import java.util.List;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -37,6 +38,7 @@ final class TransactionRunner {
     private final ManyBranches manyBranches = new ManyBranches();
     private final Throttle invisibleCommits = Throttle.forWarnings();
     private final OpenDecisions openDecisions = new OpenDecisions();
+    private final CallerLocks callerLocks = new CallerLocks();
     private final RecentAborts recentAborts;
 
     TransactionRunner(CoordinatorRuntime runtime) {
@@ -213,9 +215,18 @@ final class TransactionRunner {
                 proposal.decision(),
                 FailureText.of(failure),
                 traces.ifDue(failure));
-        unknown.resolve(
-                proposal.aborting("the transaction log did not answer in time"),
-                resolved -> phases.start(resolved, facts.traceparent(), proposal, runtime.nanoTime()));
+        CompletableFuture<Boolean> visible = new CompletableFuture<>();
+        if (proposal.decision().isCommit()) {
+            callerLocks.keepUntil(visible);
+        }
+        unknown.resolve(proposal.aborting("the transaction log did not answer in time"), resolved -> {
+            StartedPhase phase = phases.start(resolved, facts.traceparent(), proposal, runtime.nanoTime());
+            if (resolved.state().isCommit()) {
+                var _ = phase.end().thenAccept(visible::complete);
+            } else {
+                visible.complete(true);
+            }
+        });
     }
 
     /** Returns the outcome of a run that has found this commit in the log. */
@@ -251,9 +262,20 @@ final class TransactionRunner {
                     wait.forOtherRun();
                 }
                 wait.forFirstAttempts(phase, entry.state().isCommit(), invisibleCommits);
+                keepLocks(entry, phase);
             });
         } else if (!chosen.isZero()) {
             wait.forAllBranches(phase.end(), chosen);
+            keepLocks(entry, phase);
+        }
+    }
+
+    /** Not after an abort: it changes no committed value, and an outage of a participant would block the locks. */
+    private void keepLocks(TxnRecord entry, StartedPhase phase) {
+        if (entry.state().isCommit()
+                && !phase.end().isDone()
+                && !phase.unacknowledged().get().isEmpty()) {
+            callerLocks.keepUntil(phase.end());
         }
     }
 
@@ -303,6 +325,7 @@ final class TransactionRunner {
         if (!running.close("the coordinator was closed", CloseDeadline.graceLeft(CLOSE_TIMEOUT))) {
             return false;
         }
+        callerLocks.coordinatorCloses();
         runtime.membership().stop();
         phases.flush();
         runtime.threads().onLogThread(runtime.membership()::close);
