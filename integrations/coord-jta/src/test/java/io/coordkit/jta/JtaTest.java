@@ -153,7 +153,9 @@ class JtaTest {
             MANAGER.setRollbackOnly();
         });
 
-        assertThat(hasMessage(id)).isTrue();
+        assertThat(shop.count("coordkit_lock WHERE name = convert_to(?, 'UTF8')", id))
+                .isOne();
+        assertThat(hasMessage(id)).as("the message is a write of the caller").isFalse();
         assertThat(shop.effects(id)).isZero();
     }
 

@@ -4,8 +4,8 @@
  *
  * <h2>Your code in a transaction of Coordkit</h2>
  *
- * <p>Steps, local work, {@code inbox.once} and {@code outbox.inTransaction} run in a new transaction of your manager.
- * {@code docs/reference/your-code.md} has the main rules. These are the rarer cases:
+ * <p>Steps, local work, {@code inbox.once} and {@code outbox.inTransaction} run in a new transaction of your manager,
+ * unless they join yours. {@code docs/reference/your-code.md} has the main rules. These are the rarer cases:
  *
  * <ul>
  *   <li>The writes of a {@code BEFORE_COMMIT} listener commit too. If it throws, even a {@code RefusedException}, that
@@ -20,8 +20,8 @@
  *   <li>Without a transaction manager for the pool, only JDBC access through that pool joins, and
  *       {@code @TransactionalEventListener} methods do not run.
  *   <li>With {@code JtaTransactionManager}, a {@code @Transactional} method that a step calls must be {@code readOnly},
- *       because others would commit separately. Inside that manager's transactions, {@code outbox.inTransaction} is
- *       rejected. TCC, messages, sagas and {@code inbox.once} join them if Coordkit has the enlisting pool.
+ *       because others would commit separately. TCC, messages, sagas, {@code inbox.once} and
+ *       {@code outbox.inTransaction} join that manager's writing transactions if Coordkit has the enlisting pool.
  *   <li>Inside {@code @DSTransactional}, {@code inbox.once} and {@code outbox.inTransaction} join that transaction. Let
  *       their exceptions propagate, so that it rolls back.
  * </ul>

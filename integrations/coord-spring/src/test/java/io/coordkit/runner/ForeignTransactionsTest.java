@@ -234,10 +234,15 @@ class ForeignTransactionsTest {
         Inbox.Action work = connection -> jdbc.update("INSERT INTO account VALUES ('once', 1)");
         caller.executeWithoutResult(status -> {
             assertThat(catchThrowable(() -> inbox.once("order-1", work))).isNull();
-            assertThat(catchThrowable(() -> outbox.inTransaction(connection -> true)))
-                    .hasMessageContaining("call outside");
+            assertThat(catchThrowable(
+                            () -> outbox.inTransaction(_ -> jdbc.update("INSERT INTO account VALUES ('in', 1)"))))
+                    .isNull();
             status.setRollbackOnly();
         });
+        TransactionTemplate reading = new TransactionTemplate(Objects.requireNonNull(caller.getTransactionManager()));
+        reading.setReadOnly(true);
+        reading.executeWithoutResult(_ -> assertThat(catchThrowable(() -> outbox.inTransaction(_ -> true)))
+                .hasMessageContaining("call outside"));
         assertThat(changed(jdbc)).isEmpty();
         assertThat(catchThrowable(() -> inbox.once("order-1", work))).isNull();
         assertThat(changed(jdbc)).containsExactly("once");
