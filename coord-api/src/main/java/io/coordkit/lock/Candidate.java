@@ -4,6 +4,7 @@ import io.coordkit.internal.concurrent.Backoff;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.internal.logging.Runbook;
+import io.coordkit.lock.internal.engine.HoldMarks;
 import io.coordkit.lock.internal.engine.LockArguments;
 import java.time.Duration;
 import java.util.OptionalLong;
@@ -114,6 +115,7 @@ final class Candidate {
     /** Waits for the lock, and runs the leader's code once. */
     private void serveTerm() throws InterruptedException, LeaderFailed {
         try (Hold hold = mutex.acquire(MAX_WAIT)) {
+            HoldMarks.isLeadership(hold);
             LeaderTerm next = new LeaderTerm(hold, () -> announce(hold));
             change(() -> term = next);
             if (!closed) {

@@ -1,12 +1,15 @@
 package io.coordkit.config.internal;
 
 import java.time.Duration;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
 /** The settings of participants. */
 public final class ParticipantSetting {
     public static final SettingTable TABLE = new SettingTable("coordkit.participants.");
+
+    public static final Duration MAX_SAGA_RETENTION = Duration.ofDays(3660);
 
     public static final Setting<Integer> THREADS = TABLE.number("threads", 1)
             .byDefault(8)
@@ -31,6 +34,7 @@ public final class ParticipantSetting {
 
     /** Returns a retention that outlasts the log's, or empty if the default does. A retry would otherwise run again. */
     public static Optional<Duration> retentionAbove(Duration ofLog) {
-        return Optional.of(ofLog.plusDays(1)).filter(longer -> longer.compareTo(RETENTION.byDefault()) > 0);
+        Duration longer = Collections.min(List.of(ofLog.plusDays(1), MAX_SAGA_RETENTION));
+        return longer.compareTo(RETENTION.byDefault()) > 0 ? Optional.of(longer) : Optional.empty();
     }
 }

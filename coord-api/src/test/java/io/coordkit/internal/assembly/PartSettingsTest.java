@@ -17,6 +17,7 @@ class PartSettingsTest {
     @Test
     void participants_outlastALongerRetentionOfTheLog() {
         assertThat(retentionOfParticipants(Map.of(OF_LOG, "30d"))).hasDays(31);
+        assertThat(retentionOfParticipants(Map.of(OF_LOG, "36500d"))).isEqualTo(ParticipantSetting.MAX_SAGA_RETENTION);
     }
 
     @Test

@@ -217,7 +217,8 @@ class RunnerSurroundingsTest {
         if (stack.hasSpring()) {
             Cell inner = new Cell(shop, Place.IN_TRANSACTION);
             shop.template(PROPAGATION_REQUIRED).executeWithoutResult(status -> {
-                assertThat(inner.call(_ -> {})).isNull();
+                assertThat(inner.call(Connection::close)).isNull();
+                assertThat(inner.another().call(Connection::commit)).hasStackTraceContaining("commit is not allowed");
                 status.setRollbackOnly();
             });
             inner.assertEffects(0);

@@ -196,7 +196,7 @@ final class OpenOutbox implements Outbox, ApplicationInbox, WorkGate.Owner, Heal
         requireOpen();
         Connection open = transactions.callers().writing().orElse(null);
         if (open != null) {
-            return transactions.callers().store(open, "outbox.inTransaction", _ -> work.run(open));
+            return transactions.callers().lend(open, "outbox.inTransaction", local -> work.run(local.connection()));
         }
         return transactions.run("outbox.inTransaction", new UserCodeRunner.Work<T>() {
             @Override

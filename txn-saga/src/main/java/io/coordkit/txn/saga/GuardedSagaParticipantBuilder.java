@@ -29,7 +29,7 @@ import javax.sql.DataSource;
 public final class GuardedSagaParticipantBuilder {
 
     static final Setting<Duration> RETENTION =
-            ParticipantSetting.RETENTION.atLeast(Duration.ofMinutes(10)).atMost(Duration.ofDays(3660));
+            ParticipantSetting.RETENTION.atLeast(Duration.ofMinutes(10)).atMost(ParticipantSetting.MAX_SAGA_RETENTION);
 
     private final DataSource dataSource;
     private final ParticipantLogic<?, ?> logic;

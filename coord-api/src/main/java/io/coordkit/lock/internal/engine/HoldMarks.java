@@ -60,6 +60,13 @@ public final class HoldMarks {
         }
     }
 
+    /** Notes that this hold makes its process the leader. No unfinished transaction may delay the next election. */
+    public static void isLeadership(Hold hold) {
+        if (hold instanceof LockHold own) {
+            own.markAsLeadership();
+        }
+    }
+
     /** Notes that this lock does not exclude other writers, as one of several permits. So it ignores transactions. */
     public static void guardsNoData(Hold hold) {
         if (hold instanceof LockHold own) {

@@ -33,6 +33,7 @@ final class LockHold implements Hold, AwaitedRelease {
 
     private volatile boolean boundToThread;
     private volatile boolean awaitsCommit;
+    private volatile boolean isLeadership;
     private volatile @Nullable LocksInUse users;
 
     LockHold(LockDriver lock, LockOwnership ownership) {
@@ -207,6 +208,14 @@ final class LockHold implements Hold, AwaitedRelease {
 
     boolean isNewToThisThread() {
         return ownership.isNewToThisThread();
+    }
+
+    void markAsLeadership() {
+        isLeadership = true;
+    }
+
+    boolean isLeadership() {
+        return isLeadership;
     }
 
     void guardsNoData() {

@@ -75,7 +75,7 @@ public final class LocksInUse {
 
     private synchronized List<LockHold> held() {
         return Stream.concat(holds.stream(), kept.stream())
-                .filter(LockHold::isInUse)
+                .filter(hold -> hold.isInUse() && !hold.isLeadership())
                 .toList();
     }
 

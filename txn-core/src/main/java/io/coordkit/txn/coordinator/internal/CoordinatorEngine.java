@@ -205,6 +205,7 @@ public final class CoordinatorEngine implements AutoCloseable {
                     gid,
                     TxnCommands.show(gid),
                     cause);
+            transactions.callerLocks().keep(gid, start.terms(), decision.handle((_, _) -> true));
             return new Outcome.Unknown<>(gid, cause);
         }
         boolean committed = decided.state().isCommit();

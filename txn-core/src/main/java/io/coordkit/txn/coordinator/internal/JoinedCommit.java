@@ -176,7 +176,7 @@ final class JoinedCommit<T> implements DecisionWriter<T> {
                     ? findOrAbort(commit, facts, AbortCode.CALLER_ROLLED_BACK, ROLLED_BACK)
                     : findOrAbort(commit, facts, AbortCode.LOCAL_WORK_FAILED, FailedWork.reason(failed));
         } catch (RuntimeException e) { // the caller's commit may have stored the decision
-            runner.resolveLater(commit, facts, e);
+            runner.resolveLater(commit, facts, began, e);
             return;
         } finally {
             open.leave();

@@ -38,7 +38,7 @@ final class TransactionRunner {
     private final ManyBranches manyBranches = new ManyBranches();
     private final Throttle invisibleCommits = Throttle.forWarnings();
     private final OpenDecisions openDecisions = new OpenDecisions();
-    private final CallerLocks callerLocks = new CallerLocks();
+    private final CallerLocks callerLocks;
     private final RecentAborts recentAborts;
 
     TransactionRunner(CoordinatorRuntime runtime) {
@@ -46,6 +46,7 @@ final class TransactionRunner {
         this.phases = new SecondPhases(runtime);
         this.recovery = new TransactionRecovery(runtime, phases);
         this.unknown = new UnknownOutcomeResolver(runtime);
+        this.callerLocks = new CallerLocks(runtime);
         this.recentAborts = new RecentAborts(runtime::nanoTime);
     }
 
@@ -79,6 +80,10 @@ final class TransactionRunner {
 
     RecentAborts recentAborts() {
         return recentAborts;
+    }
+
+    CallerLocks callerLocks() {
+        return callerLocks;
     }
 
     OpenDecisions openDecisions() {
@@ -191,7 +196,7 @@ final class TransactionRunner {
             }
             throw FailedWork.thrown(e);
         } catch (RuntimeException e) {
-            resolveLater(proposal, facts, e);
+            resolveLater(proposal, facts, began, e);
             return new Outcome.Unknown<>(gid, e);
         }
         if (isWritten(proposal, entry)) {
@@ -207,7 +212,7 @@ final class TransactionRunner {
     }
 
     /** The decision may still have been written. Only the log knows. */
-    void resolveLater(TxnProposal proposal, TxnFacts facts, RuntimeException failure) {
+    void resolveLater(TxnProposal proposal, TxnFacts facts, TxnStart began, RuntimeException failure) {
         log.warn(
                 "Transaction {}: it is unknown whether the log has stored the decision '{}'. The log is asked"
                         + " until it answers. Cause: {}",
@@ -215,16 +220,16 @@ final class TransactionRunner {
                 proposal.decision(),
                 FailureText.of(failure),
                 traces.ifDue(failure));
-        CompletableFuture<Boolean> visible = new CompletableFuture<>();
+        CompletableFuture<Boolean> ended = new CompletableFuture<>();
         if (proposal.decision().isCommit()) {
-            callerLocks.keepUntil(visible);
+            callerLocks.keep(proposal.gid(), began.terms(), ended);
         }
         unknown.resolve(proposal.aborting("the transaction log did not answer in time"), resolved -> {
             StartedPhase phase = phases.start(resolved, facts.traceparent(), proposal, runtime.nanoTime());
             if (resolved.state().isCommit()) {
-                var _ = phase.end().thenAccept(visible::complete);
+                var _ = phase.end().thenAccept(ended::complete);
             } else {
-                visible.complete(true);
+                ended.complete(true);
             }
         });
     }
@@ -262,20 +267,21 @@ final class TransactionRunner {
                     wait.forOtherRun();
                 }
                 wait.forFirstAttempts(phase, entry.state().isCommit(), invisibleCommits);
-                keepLocks(entry, phase);
+                keepLocks(entry, phase, began);
             });
         } else if (!chosen.isZero()) {
             wait.forAllBranches(phase.end(), chosen);
-            keepLocks(entry, phase);
+            keepLocks(entry, phase, began);
         }
     }
 
     /** Not after an abort: it changes no committed value, and an outage of a participant would block the locks. */
-    private void keepLocks(TxnRecord entry, StartedPhase phase) {
-        if (entry.state().isCommit()
-                && !phase.end().isDone()
-                && !phase.unacknowledged().get().isEmpty()) {
-            callerLocks.keepUntil(phase.end());
+    private void keepLocks(TxnRecord entry, StartedPhase phase, TxnStart began) {
+        boolean isVisible = phase.end().isDone()
+                ? phase.end().join()
+                : phase.unacknowledged().get().isEmpty();
+        if (entry.state().isCommit() && !isVisible) {
+            callerLocks.keep(entry.gid(), began.terms(), phase.end());
         }
     }
 

@@ -3,9 +3,11 @@ package io.coordkit.txn.tcc.coordinator;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.lock.Hold;
+import io.coordkit.lock.LeaderElection;
 import io.coordkit.lock.LockClient;
 import io.coordkit.lock.Locks;
 import io.coordkit.lock.Mutex;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.Outcome;
 import io.coordkit.txn.ParticipantType;
@@ -44,11 +46,11 @@ class CallerLocksTest {
 
     CallerLocksTest(@TempDir Path directory) {
         log = FileTxnLog.open(directory);
-        tcc = TccCoordinator.builder()
-                .log(losingAnswers())
-                .lease(MAX_WAIT)
-                .participant("stock", this::answer)
-                .open();
+        tcc = builder().open();
+    }
+
+    private TccCoordinator.Builder builder() {
+        return TccCoordinator.builder().log(losingAnswers()).lease(MAX_WAIT).participant("stock", this::answer);
     }
 
     private TxnLog losingAnswers() {
@@ -119,6 +121,35 @@ class CallerLocksTest {
     }
 
     @Test
+    void givenUpTransaction_keepsTheLock_untilAnOperatorEndsIt() throws Exception {
+        failing.add(Operation.CONFIRM);
+        try (Tcc impatient = builder().maxAttempts(1).open()) {
+            sellUnderLock(impatient.begin("order").timeout(MAX_WAIT)).orElseThrow();
+            Patiently.await(
+                    "it needs attention",
+                    MAX_WAIT,
+                    () -> log.status("order").orElseThrow().needsAttention());
+            assertThat(book.tryAcquire()).isEmpty();
+
+            log.finishByHand("order", "sold by hand");
+
+            assertThat(book.tryAcquire(MAX_WAIT)).isPresent();
+        }
+    }
+
+    @Test
+    void failedConfirm_delaysNoElection() throws Exception {
+        failing.add(Operation.CONFIRM);
+        CompletableFuture<Outcome<String>> sold = new CompletableFuture<>();
+        try (LeaderElection _ = LeaderElection.stand(
+                locks, "seller", _ -> sold.complete(order().run(tx -> tx.enlist(STOCK, "book"))))) {
+            assertThat(sold.get()).isInstanceOf(Outcome.Committed.class);
+        }
+
+        assertThat(locks.mutex("seller").tryAcquire(MAX_WAIT)).isPresent();
+    }
+
+    @Test
     void failedCancel_keepsNoLock() throws Exception {
         failing.addAll(Set.of(Operation.TRY, Operation.CANCEL));
 
@@ -132,6 +163,9 @@ class CallerLocksTest {
         failing.add(Operation.CONFIRM);
 
         assertThat(sellUnderLock(order().awaitPhase2(Duration.ZERO))).isInstanceOf(Outcome.Committed.class);
+        losesAnswers = true;
+        assertThat(sellUnderLock(tcc.begin("lost").timeout(MAX_WAIT).awaitPhase2(Duration.ZERO)))
+                .isInstanceOf(Outcome.Unknown.class);
 
         assertThat(book.tryAcquire(MAX_WAIT)).isPresent();
     }

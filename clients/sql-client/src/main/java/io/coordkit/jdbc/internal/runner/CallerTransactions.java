@@ -107,21 +107,26 @@ public final class CallerTransactions {
      * @throws IllegalStateException if the connection has no open transaction
      */
     public <T> T join(Connection connection, String call, UserCodeRunner.Work<T> work) throws SQLException {
-        Optional<LocalTransaction> owner = requireOpen(connection, call);
         TransactionScope scope = TransactionScope.ofRetriedCode();
         try {
-            return orRollbackOnly(connection, call, owner, () -> {
-                if (owner.isPresent()) {
-                    return work.run(owner.get());
-                }
-                LocalTransaction local = new LocalTransaction(new Statements(connection, dialect), call);
-                T result = work.run(local);
-                local.beforeCommit();
-                return result;
-            });
+            return lend(connection, call, work);
         } finally {
             scope.end();
         }
+    }
+
+    /** As {@link #join}, for code that Coordkit does not run again. */
+    public <T> T lend(Connection connection, String call, UserCodeRunner.Work<T> work) throws SQLException {
+        Optional<LocalTransaction> owner = requireOpen(connection, call);
+        return orRollbackOnly(connection, call, owner, () -> {
+            if (owner.isPresent()) {
+                return work.run(owner.get());
+            }
+            LocalTransaction local = new LocalTransaction(new Statements(connection, dialect), call);
+            T result = work.run(local);
+            local.beforeCommit();
+            return result;
+        });
     }
 
     private Optional<LocalTransaction> requireOpen(Connection connection, String call) throws SQLException {

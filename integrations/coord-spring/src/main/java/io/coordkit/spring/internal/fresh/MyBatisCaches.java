@@ -6,6 +6,8 @@ import io.coordkit.lock.internal.engine.LocksInUse;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.apache.ibatis.cache.Cache;
 import org.apache.ibatis.cache.CacheKey;
 import org.apache.ibatis.executor.Executor;
@@ -22,6 +24,8 @@ import org.apache.ibatis.session.RowBounds;
 import org.apache.ibatis.session.SqlSession;
 import org.apache.ibatis.session.SqlSessionFactory;
 import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 import org.springframework.util.ClassUtils;
 import org.springframework.util.ReflectionUtils;
 
@@ -31,6 +35,7 @@ import org.springframework.util.ReflectionUtils;
  * Stateless.
  */
 final class MyBatisCaches {
+    private static final Logger log = LoggerFactory.getLogger(MyBatisCaches.class);
     private static final String HOLDER = "org.mybatis.spring.SqlSessionHolder";
 
     private MyBatisCaches() {}
@@ -51,7 +56,7 @@ final class MyBatisCaches {
     static void addBypass(Object factory) {
         Configuration settings = ((SqlSessionFactory) factory).getConfiguration();
         if (settings != null && settings.getInterceptors().stream().noneMatch(Bypass.class::isInstance)) {
-            settings.addInterceptor(new Bypass(settings)); // a mock has no settings
+            settings.addInterceptor(new Bypass(settings, ConcurrentHashMap.newKeySet())); // a mock has no settings
         }
     }
 
@@ -72,7 +77,7 @@ final class MyBatisCaches {
                     BoundSql.class
                 })
     })
-    private record Bypass(Configuration settings) implements Interceptor {
+    private record Bypass(Configuration settings, Set<OwnTransaction> clearing) implements Interceptor {
         @Override
         public Object plugin(Object target) {
             return target instanceof Executor && !settings.getCacheNames().isEmpty()
@@ -82,7 +87,7 @@ final class MyBatisCaches {
 
         @Override
         public @Nullable Object intercept(Invocation call) throws Throwable {
-            Optional<OwnTransaction> twoPhase = TransactionScope.active();
+            Optional<OwnTransaction> twoPhase = TransactionScope.active().filter(open -> !open.isReadOnly());
             boolean isLocked = LocksInUse.any();
             if (isLocked || twoPhase.isPresent()) {
                 MappedStatement query = (MappedStatement) call.getArgs()[0];
@@ -90,13 +95,22 @@ final class MyBatisCaches {
                     if (isLocked) {
                         clearAll();
                     }
-                    twoPhase.ifPresent(open -> open.afterEnd(this::clearAll));
+                    twoPhase.filter(clearing::add).ifPresent(open -> open.afterEnd(() -> clearAfter(open)));
                 }
                 if (query.getCache() != null && query.isUseCache()) {
                     call.getArgs()[0] = withoutCache(query);
                 }
             }
             return call.proceed();
+        }
+
+        private void clearAfter(OwnTransaction ended) {
+            clearing.remove(ended);
+            try {
+                clearAll();
+            } catch (RuntimeException e) { // the transaction's other callbacks must still run
+                log.error("A second-level cache of MyBatis may keep uncommitted values. Clear it", e);
+            }
         }
 
         /** Nested queries pass no plugin, so their caches can only be emptied. */
