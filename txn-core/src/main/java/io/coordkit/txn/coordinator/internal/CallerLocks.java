@@ -44,7 +44,9 @@ final class CallerLocks {
         CompletableFuture<Boolean> over = SharedTimer.completeAfter(LIMIT, false, new CompletableFuture<>());
         var _ = over.thenRun(release);
         var _ = ended.thenApply(isKnown -> isKnown && over.complete(true));
-        var _ = CompletableFuture.anyOf(over, closed).thenApply(_ -> SharedTimer.completeAfter(TAKE_OVER, false, over));
+        var _ = CompletableFuture.anyOf(over, closed).thenRun(() -> {
+            var _ = SharedTimer.completeAfter(TAKE_OVER, false, over);
+        });
         pollLater(gid, over, 1);
     }
 
