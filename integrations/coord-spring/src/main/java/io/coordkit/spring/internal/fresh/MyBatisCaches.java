@@ -2,6 +2,7 @@ package io.coordkit.spring.internal.fresh;
 
 import io.coordkit.internal.framework.OwnTransaction;
 import io.coordkit.internal.framework.TransactionScope;
+import io.coordkit.internal.logging.Runbook;
 import io.coordkit.lock.internal.engine.LocksInUse;
 import java.lang.reflect.Method;
 import java.util.ArrayList;
@@ -109,7 +110,10 @@ final class MyBatisCaches {
             try {
                 clearAll();
             } catch (RuntimeException e) { // the transaction's other callbacks must still run
-                log.error("A second-level cache of MyBatis may keep uncommitted values. Clear it", e);
+                log.error(
+                        "A second-level cache of MyBatis could not be cleared, and may keep uncommitted values. Clear it. {}",
+                        Runbook.APPLICATION_CODE.see(),
+                        e);
             }
         }
 
