@@ -115,7 +115,7 @@ final class Candidate {
     /** Waits for the lock, and runs the leader's code once. */
     private void serveTerm() throws InterruptedException, LeaderFailed {
         try (Hold hold = mutex.acquire(MAX_WAIT)) {
-            HoldMarks.isLeadership(hold);
+            HoldMarks.markAsLeadership(hold);
             LeaderTerm next = new LeaderTerm(hold, () -> announce(hold));
             change(() -> term = next);
             if (!closed) {

@@ -4,8 +4,9 @@
  *
  * <h2>Your code in a transaction of Coordkit</h2>
  *
- * <p>Steps, local work, {@code inbox.once} and {@code outbox.inTransaction} run in a new transaction of your manager,
- * unless they join yours. {@code docs/reference/your-code.md} has the main rules. These are the rarer cases:
+ * <p>Steps, local work, {@code inbox.once} and {@code outbox.inTransaction} run in a new transaction of your manager.
+ * All but steps can instead join a writing transaction that your thread already has.
+ * {@code docs/reference/your-code.md} has the main rules. These are the rarer cases:
  *
  * <ul>
  *   <li>The writes of a {@code BEFORE_COMMIT} listener commit too. If it throws, even a {@code RefusedException}, that

@@ -61,7 +61,7 @@ public final class HoldMarks {
     }
 
     /** Notes that this hold makes its process the leader. No unfinished transaction may delay the next election. */
-    public static void isLeadership(Hold hold) {
+    public static void markAsLeadership(Hold hold) {
         if (hold instanceof LockHold own) {
             own.markAsLeadership();
         }

@@ -33,7 +33,7 @@ import org.springframework.util.ReflectionUtils;
 /**
  * Keeps the local cache and the second-level caches of MyBatis from serving code under a lock. A two-phase
  * transaction bypasses the second-level caches too, because MyBatis fills them before the databases have voted.
- * Stateless.
+ * Thread-safe.
  */
 final class MyBatisCaches {
     private static final Logger log = LoggerFactory.getLogger(MyBatisCaches.class);

@@ -188,7 +188,7 @@ final class OuterTransactions implements AutoCloseable {
         }
     }
 
-    /** Coordkit's own callback would refuse to pause. But {@code inTransaction} is meant to commit on its own. */
+    /** Coordkit's own callback would refuse to pause. But a call that cannot join commits on its own. */
     private Stream<TransactionSynchronization> ofApplication() {
         return callbacks.stream().filter(each -> !(each instanceof TransactionBoundary));
     }
