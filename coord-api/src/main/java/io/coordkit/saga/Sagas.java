@@ -44,7 +44,13 @@ public interface Sagas extends AutoCloseable {
      */
     Sagas register(Saga<?>... definitions);
 
-    /** Stores a saga, and returns without waiting for its steps. They run on threads of Coordkit. */
+    /**
+     * Stores a saga, and returns without waiting for its steps. They run on threads of Coordkit.
+     *
+     * @throws IllegalStateException inside a try, or inside an action that has a compensation, because the saga would
+     *     go on after an abort. If your cancel or compensation stops the saga, use {@link #startInTransaction}, or pass
+     *     a connection. The work of an XA participant may call this method if the start joins that work
+     */
     <I> SagaRun start(Saga<I> definition, String id, I input);
 
     /**

@@ -4,7 +4,6 @@ import static io.coordkit.jta.Narayana.MANAGER;
 import static io.coordkit.jta.Narayana.REGISTRY;
 import static io.coordkit.jta.Narayana.TIMEOUT;
 import static io.coordkit.jta.Narayana.inTransaction;
-import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
@@ -15,7 +14,6 @@ import io.coordkit.ConfigurationException;
 import io.coordkit.Coordkit;
 import io.coordkit.internal.sql.Statements;
 import io.coordkit.outbox.Inbox;
-import io.coordkit.outbox.Outbox;
 import io.coordkit.saga.Sagas;
 import io.coordkit.testkit.Patiently;
 import io.coordkit.testkit.server.CoordkitServers;
@@ -30,8 +28,6 @@ import jakarta.persistence.OptimisticLockException;
 import jakarta.transaction.Status;
 import jakarta.transaction.Transaction;
 import jakarta.transaction.TransactionManager;
-import java.io.ByteArrayOutputStream;
-import java.io.PrintStream;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
@@ -179,18 +175,16 @@ class JtaTest {
     }
 
     /** Quarkus returns connections with the schema of their last tenant. */
-    @ParameterizedTest
-    @ValueSource(booleans = {true, false})
-    void partThatOpensLate_ignoresTheSchemaThatATenantHasLeft(boolean hasManager) throws Exception {
-        String tag = "late" + hasManager;
+    @Test
+    void partThatOpensLate_ignoresTheSchemaThatATenantHasLeft() throws Exception {
+        String tag = "late";
         long earlier;
         try (Coordkit first = Coordkit.on(shop.source).open()) {
             earlier = first.ids(tag).next();
         }
         shop.execute("CREATE SCHEMA " + tag);
         try (AgroalDataSource pool = Narayana.pool(url, false);
-                Coordkit kit = Coordkit.on(hasManager ? Jta.dataSource(pool, MANAGER) : pool)
-                        .open()) {
+                Coordkit kit = Coordkit.on(Jta.dataSource(pool, MANAGER)).open()) {
             List<Connection> held = new ArrayList<>();
             while (pool.getMetrics().activeCount() < 20) {
                 held.add(pool.getConnection());
@@ -403,38 +397,25 @@ class JtaTest {
     }
 
     @Test
-    void withoutTheManager_oneWarningAndAllFailuresNameJta_andLocalWorkRuns() throws InterruptedException {
+    void withoutTheManager_startupIsRejected_andAnOpenTransactionGoesOn() {
         String mine = shop.account();
-        String written = shop.account();
-        PrintStream before = System.err;
-        ByteArrayOutputStream logged = new ByteArrayOutputStream();
-        System.setErr(new PrintStream(logged, true, UTF_8));
-        try (AgroalDataSource pool = Narayana.pool(url, false);
-                Coordkit kit = Coordkit.on(pool).participant(IDLE, NO_STEPS).open()) {
-            Outbox outbox = kit.outbox();
+        try (AgroalDataSource pool = Narayana.pool(url, false)) {
+            Runnable isRejected = () -> assertThatThrownBy(
+                            () -> Coordkit.on(pool).participant(IDLE, NO_STEPS).open())
+                    .isInstanceOf(ConfigurationException.class)
+                    .hasMessageContaining("Jta.dataSource");
+
+            isRejected.run();
             inTransaction(() -> {
                 update(pool, mine);
-                assertThatThrownBy(() -> outbox.send(mine, null, EMPTY)).hasMessageContaining("Jta.dataSource");
-                assertThatThrownBy(() -> outbox.inTransaction(connection -> true))
-                        .hasMessageContaining("Jta.dataSource");
-                assertThatThrownBy(() -> kit.sagas().find(mine)).hasMessageContaining("Jta.dataSource");
-                assertThatThrownBy(() -> kit.tcc().begin(written).run(tx -> tx.enlist(IDLE, "")))
-                        .hasMessageContaining("Jta.dataSource");
+                isRejected.run();
                 update(pool, mine);
             });
-            kit.tcc()
-                    .begin(written)
-                    .run(tx -> tx.enlist(IDLE, ""), (connection, branch) -> update(connection, written))
-                    .orElseThrow();
-        } finally {
-            System.setErr(before);
+            Patiently.await(
+                    "all connections are back", TIMEOUT, () -> pool.getMetrics().activeCount() == 0);
         }
 
         assertThat(shop.effects(mine)).isEqualTo(2);
-        assertThat(shop.effects(written)).isOne();
-        assertThat(logged.toString(UTF_8).lines())
-                .filteredOn(line -> line.contains("WARN io.coordkit.jdbc") && line.contains("takes part in JTA"))
-                .hasSize(1);
     }
 
     private void catchAnError() {

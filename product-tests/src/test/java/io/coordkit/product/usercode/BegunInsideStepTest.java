@@ -10,7 +10,6 @@ import io.coordkit.Coordkit;
 import io.coordkit.CoordkitSetup;
 import io.coordkit.product.fixtures.Bookshop;
 import io.coordkit.product.fixtures.Database;
-import io.coordkit.product.fixtures.LoggedLines;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaStep;
@@ -37,7 +36,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.stream.Stream;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jspecify.annotations.Nullable;
@@ -45,8 +43,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 
 /**
- * A transaction that begins inside a step is rejected, and a saga gets one warning, but only if an abort can undo that
- * step.
+ * A transaction or saga that begins inside a step is rejected, but only if an abort can undo that step.
  */
 class BegunInsideStepTest {
     private static final ParticipantType<String, String> CARRIER =
@@ -57,7 +54,6 @@ class BegunInsideStepTest {
 
     private final Bookshop shop = new Bookshop(Database.H2);
     private final Bookshop books = new Bookshop(Database.H2);
-    private final LoggedLines log = new LoggedLines();
     private final Set<String> places = ConcurrentHashMap.newKeySet();
     private final List<String> rejections = new CopyOnWriteArrayList<>();
     private final CoordkitSetup setup =
@@ -80,7 +76,6 @@ class BegunInsideStepTest {
 
     @AfterEach
     void close() {
-        log.close();
         books.close();
         shop.close();
     }
@@ -91,27 +86,24 @@ class BegunInsideStepTest {
         return source;
     }
 
-    /** Begins each kind of work twice. */
     private String beginAll(String place) {
         Coordkit kit = setup.kit();
-        for (int i = 0; i < 2; i++) {
-            for (boolean isIndependent : List.of(false, true)) {
-                Tcc.TccCall tcc = kit.tcc().begin("tcc-" + UUID.randomUUID()).timeout(MAX_WAIT);
-                TwoPhase.TwoPhaseCall xa =
-                        kit.twoPhase().begin("xa-" + UUID.randomUUID()).timeout(MAX_WAIT);
-                noteRejection(
-                        isIndependent,
-                        () -> (isIndependent ? tcc.independent() : tcc)
-                                .run(tx -> place)
-                                .orElseThrow());
-                noteRejection(
-                        isIndependent,
-                        () -> (isIndependent ? xa.independent() : xa)
-                                .run(tx -> place)
-                                .orElseThrow());
-            }
-            kit.sagas().start(INNER, "saga-" + UUID.randomUUID(), place);
+        for (boolean isIndependent : List.of(false, true)) {
+            Tcc.TccCall tcc = kit.tcc().begin("tcc-" + UUID.randomUUID()).timeout(MAX_WAIT);
+            TwoPhase.TwoPhaseCall xa =
+                    kit.twoPhase().begin("xa-" + UUID.randomUUID()).timeout(MAX_WAIT);
+            noteRejection(
+                    isIndependent,
+                    () -> (isIndependent ? tcc.independent() : tcc)
+                            .run(tx -> place)
+                            .orElseThrow());
+            noteRejection(
+                    isIndependent,
+                    () -> (isIndependent ? xa.independent() : xa)
+                            .run(tx -> place)
+                            .orElseThrow());
         }
+        noteRejection(false, () -> kit.sagas().start(INNER, "saga-" + place.replace(' ', '-'), place));
         places.add(place);
         return place;
     }
@@ -123,21 +115,16 @@ class BegunInsideStepTest {
         }
     }
 
-    /** A saga gets no warning in the steps whose transaction it joins. */
-    private void assertRejectedIn(int runs, String warned, String... joined) {
-        assertThat(log.with("begins inside " + warned))
-                .singleElement()
-                .asString()
-                .startsWith("Saga 'saga");
-        for (String step : Stream.concat(Stream.of(warned), Stream.of(joined)).toList()) {
+    private void assertRejectedIn(int runs, String... steps) {
+        for (String step : steps) {
             assertThat(rejections)
                     .filteredOn(text -> text.contains("begins inside " + step))
                     .map(text -> text.substring(0, text.indexOf('-')))
-                    .containsOnly("transaction 'tcc", "transaction 'xa");
+                    .containsOnly("transaction 'tcc", "transaction 'xa", "saga 'saga");
         }
-        assertThat(rejections).hasSize(4 * runs).allMatch(text -> text.contains("step.callChild"));
-        assertThat(log.with("Saga 'saga").stream().filter(line -> line.contains("begins inside")))
-                .hasSize(1);
+        assertThat(rejections)
+                .hasSize(3 * runs)
+                .allMatch(text -> text.contains(text.startsWith("saga") ? "startInTransaction" : "step.callChild"));
     }
 
     @Test
@@ -164,6 +151,9 @@ class BegunInsideStepTest {
             });
             kit.outbox().inTransaction(connection -> kit.outbox().send("mail", null, new byte[0]));
             kit.awaitIdle(MAX_WAIT);
+            assertThat(kit.sagas().find("saga-try")).isEmpty();
+            assertThat(kit.sagas().find("saga-external-try")).isEmpty();
+            assertThat(kit.sagas().find("saga-confirm")).isPresent();
         }
 
         assertThat(places).contains("confirm", "cancel", "external confirm", "delivery");
@@ -192,6 +182,28 @@ class BegunInsideStepTest {
         assertThat(places).contains("pivot", "last");
         assertRejectedIn(
                 3, "the action of step 'external'", "the action of step 'local'", "the action of step 'remote'");
+    }
+
+    @Test
+    void try_thatNamesItsTransaction_startsTheSaga() {
+        setup.participant(
+                STOCK,
+                TccSteps.of(
+                        (step, in) -> setup.kit()
+                                .sagas()
+                                .startInTransaction(INNER, "declared", in)
+                                .id(),
+                        (step, in, out) -> {},
+                        (step, in, out) -> {}));
+        try (Coordkit kit = setup.open()) {
+            kit.tcc()
+                    .begin("sold")
+                    .timeout(MAX_WAIT)
+                    .run(tx -> tx.call(STOCK, "atlas"))
+                    .orElseThrow();
+
+            assertThat(kit.sagas().find("declared")).isPresent();
+        }
     }
 
     @Test

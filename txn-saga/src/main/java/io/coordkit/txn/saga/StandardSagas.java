@@ -1,6 +1,8 @@
 package io.coordkit.txn.saga;
 
 import io.coordkit.internal.WorkGate;
+import io.coordkit.internal.framework.OwnTransaction;
+import io.coordkit.internal.framework.TransactionScope;
 import io.coordkit.jdbc.internal.claims.ServiceClaims;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaAdmin;
@@ -26,9 +28,6 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
 
     private final SagaRegistry registry;
 
-    /** Not for a start in the caller's transaction. That is one of the step's own writes, which its undo knows. */
-    private final UndoableStep.Warnings insideSteps = new UndoableStep.Warnings();
-
     StandardSagas(SagaEngine engine, ServiceClaims claims, Runnable afterClose) {
         this.engine = engine;
         this.registry = new SagaRegistry(engine, claims);
@@ -48,12 +47,23 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
         SagaRow row = newRow(registered, definition, id, input);
         return engine.joined.joinOr(
                 startOf(id),
-                transaction -> startAndWake(transaction, row, input),
+                transaction -> startJoined(transaction, row, input),
                 () -> startAlone(registered, row, input));
     }
 
+    private SagaRun startJoined(Connection transaction, SagaRow row, Object input) throws SQLException {
+        // Only the work of an XA participant is still uncommitted when its caller aborts.
+        boolean isUndoneByAbort = TransactionScope.active()
+                .filter(open -> open.kind() == OwnTransaction.Kind.PARTICIPANT && open.owns(transaction))
+                .isPresent();
+        if (!isUndoneByAbort) {
+            UndoableStep.requireSagaOutside(row.id());
+        }
+        return startAndWake(transaction, row, input);
+    }
+
     private SagaRun startAlone(RegisteredDefinition<?> registered, SagaRow row, Object input) {
-        insideSteps.began(row.id());
+        UndoableStep.requireSagaOutside(row.id());
         StepPool pool = registered.pools().get(0);
         if (!pool.tryEnter(false)) {
             SagaRun waiting = handle(row, input, engine.store.insert(row), null);

@@ -1,9 +1,11 @@
 package io.coordkit.jdbc.internal;
 
+import io.coordkit.ConfigurationException;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.concurrent.Threads;
 import io.coordkit.internal.concurrent.Uninterruptibly;
 import io.coordkit.internal.framework.ApplicationFramework;
+import io.coordkit.internal.framework.Frameworks;
 import io.coordkit.internal.hook.HookRunner;
 import io.coordkit.internal.sql.Dialect;
 import io.coordkit.internal.sql.ServerTraits;
@@ -216,12 +218,12 @@ public final class ConnectionBorrower {
     }
 
     public SqlSession prepare(RawConnection borrowed, StatementTimeouts limits) throws SQLException {
+        if (hasUnseenJta() && !Frameworks.IS_ON_CLASS_PATH) { // Spring's own transactions show those of JTA
+            throw rejectJta(borrowed);
+        }
         ConnectionState state = new ConnectionState(borrowed, limits);
         try {
             boolean isFirst = dialect == null;
-            if (hasUnseenJta() && account.orElseThrow().takeJtaWarning()) {
-                log.warn(UnseenJta.WARNING);
-            }
             Dialect known = dialect(borrowed);
             state.prepare(known, isFirst || mayBeReadOnly);
             if (mayReadUncommitted && !state.checkIsolation(known) && isFirst) {
@@ -233,8 +235,7 @@ public final class ConnectionBorrower {
             return session;
         } catch (SQLException e) {
             if (UnseenJta.isRefusal(e)) {
-                borrowers.execute(borrowed::giveBack); // on this thread, the transaction would lose its own connection
-                throw UnseenJta.refusal();
+                throw rejectJta(borrowed);
             }
             drop(borrowed, SqlSession.Health.BROKEN);
             throw e;
@@ -242,6 +243,11 @@ public final class ConnectionBorrower {
             borrowed.discard();
             throw e;
         }
+    }
+
+    private ConfigurationException rejectJta(RawConnection borrowed) {
+        borrowers.execute(borrowed::giveBack); // on this thread, a transaction would lose its own connection
+        return UnseenJta.refusal();
     }
 
     private Dialect dialect(RawConnection first) throws SQLException {

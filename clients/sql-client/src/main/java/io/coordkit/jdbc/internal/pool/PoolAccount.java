@@ -5,7 +5,6 @@ import io.coordkit.internal.budget.PoolLoad;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
@@ -26,7 +25,6 @@ public final class PoolAccount implements PoolLoad {
     /** The connections that listen for notifications. They go back when others need them, so they lower no budget. */
     private final AtomicInteger listeners = new AtomicInteger();
 
-    private final AtomicBoolean hasWarnedOfJta = new AtomicBoolean();
     private final KnownPool pool;
 
     /** Set once a step has needed a connection that is prepared for its hook, which the reserved one is not. */
@@ -74,11 +72,6 @@ public final class PoolAccount implements PoolLoad {
 
     public void noteHookedStep() {
         hasHookedSteps = true;
-    }
-
-    /** Returns true only once, so that all clients together warn once. */
-    public boolean takeJtaWarning() {
-        return !hasWarnedOfJta.getAndSet(true);
     }
 
     @Override

@@ -3,19 +3,13 @@ package io.coordkit.txn.core.internal.participant;
 import io.coordkit.internal.WorkGate;
 import io.coordkit.txn.spi.BranchCall;
 import java.sql.SQLFeatureNotSupportedException;
-import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
 
 /**
  * Marks the thread of a step that an abort may undo: a try, the work of an XA participant, or a saga's action that has a
- * compensation. A transaction or saga that begins there is independent, and outlasts the abort. So a transaction is
- * rejected there, unless the application declares it independent. Thread-safe.
+ * compensation. A transaction or saga that begins there is independent, and outlasts the abort. So it is rejected
+ * there, unless the application declares that it wants this. Thread-safe.
  */
 public final class UndoableStep {
-    private static final Logger log = LoggerFactory.getLogger(UndoableStep.class);
-
     /** Names the step; null outside of such a step. */
     private static final ThreadLocal<String> CURRENT = new ThreadLocal<>();
 
@@ -53,30 +47,22 @@ public final class UndoableStep {
         }
     }
 
+    /** Call this on the thread that starts a saga, unless the application has named the transaction for that. */
+    public static void requireSagaOutside(String id) {
+        String step = CURRENT.get();
+        if (step != null) {
+            throw forbidden("saga '" + id + "' was not started, because it begins inside " + step
+                    + ". It would go on if the caller aborts. Start it in the confirm, or in a step that cannot be "
+                    + "compensated. If your cancel or compensation stops the saga, or it must go on, use "
+                    + "startInTransaction. See docs/reference/transactions.md#nested-transactions");
+        }
+    }
+
     /**
      * Returns the exception for a mistake that every retry would repeat. See {@link
      * ParticipantEntry#refusingForbidden}.
      */
     public static IllegalStateException forbidden(String what) {
         return new IllegalStateException(what, new SQLFeatureNotSupportedException(what));
-    }
-
-    /** The warnings of one component, which warns once for each step. Thread-safe. */
-    public static final class Warnings {
-        private final Set<String> warned = ConcurrentHashMap.newKeySet();
-
-        /** Call this on the thread that starts a saga. */
-        public void began(String id) {
-            String step = CURRENT.get();
-            if (step != null && warned.add(step)) {
-                log.warn(
-                        "Saga '{}' begins inside {}, and is not undone with it: it takes effect even if the caller aborts"
-                                + " later. Let the caller call all participants, or begin this work after the commit."
-                                + " If your cancel or compensation reverses it, ignore this warning, which is logged"
-                                + " once. See docs/guides/transactions.md#call-chains",
-                        id,
-                        step);
-            }
-        }
     }
 }
