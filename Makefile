@@ -55,7 +55,7 @@ conformance-table: ## write the table of coord-testkit/CONFORMANCE.md from the r
 	$(MVN) -q -pl coord-testkit -am compile
 	java -cp coord-testkit/target/classes io.coordkit.testkit.ConformancePage
 
-# With the optimizing compiler, a module needs about three times the processor time. So fewer modules run at once.
+# At full size, a module needs far more processor time. So fewer modules run at once.
 soak: ## run everything at full size and with new seeds, then make faults and make conformance; SOAK='id-segment -Dcoordkit.soak.ids=1000000' runs only one module
 	scripts/released-jars
 	scripts/install-test-servers --soak

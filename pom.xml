@@ -743,7 +743,6 @@
       <id>soak</id>
       <properties>
         <test.excludedGroups>conformance,faults</test.excludedGroups>
-        <test.jvm />
       </properties>
     </profile>
     <!-- make faults -->

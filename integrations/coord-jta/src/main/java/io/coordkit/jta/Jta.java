@@ -35,8 +35,9 @@ import javax.sql.DataSource;
  *       pool's {@code socketTimeout}.
  *   <li>Agroal, the pool of Quarkus, rejects {@code rollback(savepoint)}. Use the SQL statements {@code SAVEPOINT} and
  *       {@code ROLLBACK TO SAVEPOINT}.
- *   <li>If you pass a JTA pool without {@code dataSource}, a {@code @Transactional} method in a step commits
- *       separately, even if the step fails. Coordkit warns about this only if the pool is Agroal.
+ *   <li>Without Spring, Coordkit rejects an Agroal pool that takes part in JTA, unless you pass it through {@code
+ *       dataSource}. It cannot detect other JTA pools. With one of those, a {@code @Transactional} method in a step
+ *       commits separately, even if the step fails.
  * </ul>
  */
 public final class Jta {

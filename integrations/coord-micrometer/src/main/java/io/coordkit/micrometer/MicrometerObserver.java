@@ -43,7 +43,7 @@ import java.util.concurrent.atomic.AtomicInteger;
  * decision</td><td>backend, outcome: {@code committed} or {@code aborted}</td></tr>
  * <tr><td>{@code coordkit.txn.finish}</td><td>timer</td><td>from the beginning until all participants have
  * acknowledged</td><td>backend, outcome</td></tr>
- * <tr><td>{@code coordkit.txn.attention}</td><td>counter</td><td>transactions that an operator must
+ * <tr><td>{@code coordkit.txn.attention}</td><td>counter</td><td>transactions and sagas that an operator must
  * repair</td><td>backend</td></tr>
  * </table>
  *

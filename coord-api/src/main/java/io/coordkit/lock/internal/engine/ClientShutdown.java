@@ -51,7 +51,9 @@ final class ClientShutdown {
             log.warn(
                     "Lock client was closed while the holders of {} locks may still work, among them {}. The holders"
                             + " were told of the loss. These locks stay taken until their TTL of {} or their lease is"
-                            + " over. To free them at once, stop your jobs and close their holds before the client",
+                            + " over. To free them at once, stop your jobs and close their holds before the client."
+                            + " A lock also stays while a transaction that ran under it may be unfinished; that"
+                            + " needs no action",
                     kept.size(),
                     LockDriver.someLabels(kept.stream()),
                     LogText.duration(client.options.ttl()));

@@ -88,7 +88,7 @@ public final class SqlRangeGroup implements RangeAllocator, CounterSource {
     /**
      * Adds a database, which may be down at the moment. For a tag without a row, the database starts with the lowest
      * IDs. If the tag already has IDs from a time when there was only one database, create its row first as described
-     * in {@code docs/reference/ids.md}. Otherwise old IDs repeat.
+     * in {@link SqlRangeAllocator}. Otherwise old IDs repeat.
      *
      * @param number 1 to the limit; the same for this database in every process
      * @throws IllegalArgumentException if the number is out of range or already used

@@ -38,7 +38,8 @@ class CallerLocksTest {
 
     private final Set<Operation> failing = ConcurrentHashMap.newKeySet();
     private final Set<Operation> done = ConcurrentHashMap.newKeySet();
-    private final LockClient locks = Locks.open("memory:" + UUID.randomUUID());
+    private final String store = "memory:" + UUID.randomUUID();
+    private final LockClient locks = Locks.open(store);
     private final Mutex book = locks.mutex("book");
     private final TxnLog log;
     private final Tcc tcc;
@@ -135,6 +136,30 @@ class CallerLocksTest {
 
             assertThat(book.tryAcquire(MAX_WAIT)).isPresent();
         }
+    }
+
+    @Test
+    void closeOfTheLockClient_leavesAKeptLockTaken() throws Exception {
+        failing.add(Operation.CONFIRM);
+        sellUnderLock(order()).orElseThrow();
+
+        try (LockClient other = Locks.open(store);
+                Hold _ = locks.mutex("map").acquire(MAX_WAIT)) {
+            Patiently.closeWithoutWaiting(locks);
+
+            assertThat(other.mutex("map").tryAcquire()).isPresent();
+            assertThat(other.mutex("book").tryAcquire()).isEmpty();
+        }
+    }
+
+    @Test
+    void closeOfTheCoordinator_leavesTimeForATakeover() throws Exception {
+        failing.add(Operation.CONFIRM);
+        sellUnderLock(order()).orElseThrow();
+
+        tcc.close();
+
+        assertThat(book.tryAcquire(Duration.ofMillis(300))).isEmpty();
     }
 
     @Test
