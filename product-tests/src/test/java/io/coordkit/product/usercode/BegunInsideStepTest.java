@@ -185,7 +185,7 @@ class BegunInsideStepTest {
     }
 
     @Test
-    void try_thatNamesItsTransaction_startsTheSaga() {
+    void try_thatNamesItsTransaction_startsTheSaga() throws InterruptedException {
         setup.participant(
                 STOCK,
                 TccSteps.of(
