@@ -48,10 +48,16 @@ public interface Sagas extends AutoCloseable {
      * Stores a saga, and returns without waiting for its steps. They run on threads of Coordkit.
      *
      * @throws IllegalStateException inside a try, or inside an action that has a compensation, because the saga would
-     *     go on after an abort. If your cancel or compensation stops the saga, use {@link #startInTransaction}, or pass
-     *     a connection. The work of an XA participant may call this method if the start joins that work
+     *     go on after an abort. Only this form of the start is rejected there. The work of an XA participant may use it
+     *     too, if the start joins that work
      */
     <I> SagaRun start(Saga<I> definition, String id, I input);
+
+    /**
+     * Stores a saga at once, and joins no transaction. The saga runs even if this thread's transaction is rolled back, or
+     * if the step that calls this method is undone.
+     */
+    <I> SagaRun startIndependently(Saga<I> definition, String id, I input);
 
     /**
      * Stores a saga in the caller's transaction. The saga runs if, and only if, that transaction commits.

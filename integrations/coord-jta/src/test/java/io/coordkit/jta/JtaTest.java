@@ -406,6 +406,7 @@ class JtaTest {
                     .hasMessageContaining("Jta.dataSource");
 
             isRejected.run();
+            assertThatThrownBy(() -> Coordkit.on(pool).open()).hasMessageContaining("Jta.dataSource");
             inTransaction(() -> {
                 update(pool, mine);
                 isRejected.run();

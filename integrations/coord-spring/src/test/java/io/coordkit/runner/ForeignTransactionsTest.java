@@ -57,13 +57,13 @@ class ForeignTransactionsTest {
 
     @Test
     void transactionOfAnOutboxInAnotherDatabase_isRejectedInLocalWork() {
-        DataSource database = new DriverManagerDataSource(Server.POSTGRESQL.create());
+        DataSource orders = new DriverManagerDataSource(Server.POSTGRESQL.create());
+        DataSource messages = new DriverManagerDataSource(Server.POSTGRESQL.create());
         try (var context = SmallApplication.with(
-                Shop.Listeners.class,
-                "coordkit.tcc.log=app:database",
-                "coordkit.outbox.database=" + Server.POSTGRESQL.create())) {
-            context.registerBean(DataSource.class, () -> database);
-            context.registerBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(database));
+                Shop.Listeners.class, "coordkit.tcc.log=app:orders", "coordkit.outbox.database=app:messages")) {
+            context.registerBean("orders", DataSource.class, () -> orders);
+            context.registerBean("messages", DataSource.class, () -> messages);
+            context.registerBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(orders));
             context.refresh();
             Outbox outbox = context.getBean(Outbox.class);
 

@@ -22,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.Tag;
@@ -61,7 +62,17 @@ class JoinedSagaCallsTest {
         }
 
         void make() {
-            assertThat(sagas.start(PAYMENT, started, "").isNew()).isTrue();
+            makeAfter(sagas.start(PAYMENT, started, ""));
+        }
+
+        /** A step that an abort can undo must declare its start. */
+        void makeIn(Place place) {
+            boolean isUndoable = place == Place.TCC_STEP || place == Place.SAGA_PARTICIPANT;
+            makeAfter(isUndoable ? sagas.startInTransaction(PAYMENT, started, "") : sagas.start(PAYMENT, started, ""));
+        }
+
+        void makeAfter(SagaRun start) {
+            assertThat(start.isNew()).isTrue();
             assertThat(sagas.signal(signalled.id(), PAID, "card")).isEqualTo(SignalOutcome.ACCEPTED);
             assertThat(cancelled.cancel("no stock")).isTrue();
             assertThat(cancelled.cancel("again")).isTrue();
@@ -103,13 +114,36 @@ class JoinedSagaCallsTest {
             Calls calls = new Calls(shop.kit.sagas());
 
             new Cell(shop, place).assertFails("no paper", connection -> {
-                calls.make();
+                calls.makeIn(place);
                 throw new IllegalStateException("no paper");
             });
             calls.assertUndone();
-            new Cell(shop, place).assertCommits(1, connection -> calls.make());
+            new Cell(shop, place).assertCommits(1, connection -> calls.makeIn(place));
             calls.assertDone();
         }
+    }
+
+    @Test
+    void independentStart_outlastsARollback() {
+        Shop shop = shop(Stack.JDBC);
+        String id = newId();
+
+        shop.inCallersTransaction(false, () -> shop.kit.sagas().startIndependently(PAYMENT, id, ""));
+
+        assertThat(shop.kit.sagas().find(id)).isPresent();
+    }
+
+    @ParameterizedTest
+    @EnumSource(names = {"TCC_STEP", "SAGA_PARTICIPANT"})
+    void startInAListenerOfAnUndoableStep_isRejected(Place place) {
+        Shop shop = shop(Stack.JDBC);
+        List<@Nullable Throwable> failures = new CopyOnWriteArrayList<>();
+        Runnable start =
+                () -> failures.add(catchThrowable(() -> shop.kit.sagas().start(PAYMENT, newId(), "")));
+
+        new Cell(shop, place).assertCommits(1, connection -> shop.context().publishEvent(new Shop.Sold(start, start)));
+
+        assertThat(failures).hasSize(2).allSatisfy(each -> assertThat(each).hasMessageContaining("startIndependently"));
     }
 
     @Test
@@ -201,7 +235,13 @@ class JoinedSagaCallsTest {
         calls.assertDone();
         for (Place place : List.of(Place.ONCE, Place.TCC_STEP, Place.LOCAL_STEP)) {
             Calls retried = new Calls(sagas);
-            new Cell(shop(Stack.JPA), place).assertCommits(1, connection -> retried.make());
+            new Cell(shop(Stack.JPA), place)
+                    .assertCommits(
+                            1,
+                            connection -> retried.makeAfter(
+                                    place == Place.TCC_STEP
+                                            ? sagas.startIndependently(PAYMENT, retried.started, "")
+                                            : sagas.start(PAYMENT, retried.started, "")));
             retried.assertDone();
         }
     }

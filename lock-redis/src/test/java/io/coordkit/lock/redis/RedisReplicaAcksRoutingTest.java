@@ -48,7 +48,7 @@ class RedisReplicaAcksRoutingTest {
             String slot = from.command("CLUSTER", "KEYSLOT", keys.lock());
             to.command("CLUSTER", "SETSLOT", slot, "IMPORTING", from.command("CLUSTER", "MYID"));
             from.command("CLUSTER", "SETSLOT", slot, "MIGRATING", to.command("CLUSTER", "MYID"));
-            for (String key : List.of(keys.lock(), keys.highWater())) {
+            for (String key : List.of(keys.lock(), keys.highWater(), RedisKeys.marker(keys.bucketNumber()))) {
                 from.command("MIGRATE", "127.0.0.1", Integer.toString(to.port()), key, "0", "5000");
             }
             assertRenewalNeeds(replica, backend, held); // after ASK

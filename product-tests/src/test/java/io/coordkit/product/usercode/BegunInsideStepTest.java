@@ -13,6 +13,7 @@ import io.coordkit.product.fixtures.Database;
 import io.coordkit.saga.KeyGuarantee;
 import io.coordkit.saga.Saga;
 import io.coordkit.saga.SagaStep;
+import io.coordkit.testkit.Patiently;
 import io.coordkit.txn.Codec;
 import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
@@ -104,6 +105,7 @@ class BegunInsideStepTest {
                             .orElseThrow());
         }
         noteRejection(false, () -> kit.sagas().start(INNER, "saga-" + place.replace(' ', '-'), place));
+        noteRejection(true, () -> kit.sagas().startIndependently(INNER, "alone-" + place.replace(' ', '-'), place));
         places.add(place);
         return place;
     }
@@ -124,7 +126,7 @@ class BegunInsideStepTest {
         }
         assertThat(rejections)
                 .hasSize(3 * runs)
-                .allMatch(text -> text.contains(text.startsWith("saga") ? "startInTransaction" : "step.callChild"));
+                .allMatch(text -> text.contains(text.startsWith("saga") ? "startIndependently" : "step.callChild"));
     }
 
     @Test
@@ -154,6 +156,7 @@ class BegunInsideStepTest {
             assertThat(kit.sagas().find("saga-try")).isEmpty();
             assertThat(kit.sagas().find("saga-external-try")).isEmpty();
             assertThat(kit.sagas().find("saga-confirm")).isPresent();
+            assertThat(kit.sagas().find("alone-try")).isPresent();
         }
 
         assertThat(places).contains("confirm", "cancel", "external confirm", "delivery");
@@ -203,6 +206,51 @@ class BegunInsideStepTest {
                     .orElseThrow();
 
             assertThat(kit.sagas().find("declared")).isPresent();
+        }
+    }
+
+    @Test
+    void externalAction_thatStartsASaga_needsAttentionAtOnce() throws InterruptedException {
+        Saga<String> saga = Saga.named("order", 1, Codec.text())
+                .step(SagaStep.<String>outside(
+                        "external",
+                        KEYS,
+                        (step, in) -> setup.kit().sagas().start(INNER, "inner", in),
+                        (step, in) -> {}));
+        try (Coordkit kit = setup.saga(saga).open()) {
+            kit.sagas().start(saga, "order-1", "atlas");
+
+            Patiently.await(
+                    "it needs attention",
+                    MAX_WAIT,
+                    () -> kit.sagas().find("order-1").orElseThrow().status().needsAttention());
+            assertThat(kit.sagas().admin().show("order-1").orElseThrow().lastError())
+                    .contains("startIndependently");
+        }
+    }
+
+    @Test
+    void startThatJoinsTheWorkOfAnXaParticipant_isUndoneWithIt() {
+        TxnOrigin origin = new TxnOrigin("caller", "first/1", 1, Instant.now().plus(MAX_WAIT));
+        List<Boolean> started = new CopyOnWriteArrayList<>();
+        try (Coordkit kit = Coordkit.on(XaDatabase.joining("stock", books.pool))
+                        .saga(INNER)
+                        .open();
+                XaParticipant<String> stock = XaParticipant.on(
+                                XaDatabase.of("stock", xa()),
+                                ParticipantType.of("stock", Codec.text()),
+                                (step, in) -> started.add(
+                                        kit.sagas().start(INNER, "inner", in).isNew()))
+                        .asks("caller", inquiry -> CompletableFuture.completedStage(new InquiryReply.Undecided()))
+                        .open()) {
+            for (Operation operation : List.of(Operation.TRY, Operation.CANCEL)) {
+                assertThat(stock.call(new BranchCall(
+                                "order-1", "1", "stock", operation, 1, origin, Payload.of(new byte[0]), "")))
+                        .succeedsWithin(MAX_WAIT);
+            }
+
+            assertThat(started).containsExactly(true);
+            assertThat(kit.sagas().find("inner")).isEmpty();
         }
     }
 

@@ -7,7 +7,6 @@ import io.coordkit.txn.ParticipantType;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
-import io.coordkit.txn.core.internal.participant.UndoableStep;
 import io.coordkit.txn.internal.PayloadChecks;
 import io.coordkit.txn.internal.PayloadSize;
 import io.coordkit.txn.spi.BranchReply;
@@ -55,17 +54,15 @@ record ParticipantLogic<Q, R>(
         }
     }
 
+    boolean isUndoable(SagaCall call) {
+        return compensation != null && !call.isForwardOnly();
+    }
+
     /** Returns the result as bytes; empty if the type has none. */
     Optional<Payload> act(LocalTransaction local, SagaCall call, LocalTransaction.Mark mark) throws SQLException {
         Q request = request(call);
-        Optional<R> result = lend(
-                local,
-                mark,
-                lent -> UndoableStep.runAction(
-                        call.sagaName(),
-                        call.step(),
-                        compensation != null && !call.isForwardOnly(),
-                        () -> Optional.ofNullable(action.run(new ParticipantContext(call, lent), request))));
+        Optional<R> result =
+                lend(local, mark, lent -> Optional.ofNullable(action.run(new ParticipantContext(call, lent), request)));
         try {
             return type.result()
                     .map(codec -> PayloadSize.result(PayloadChecks.writeReadable(

@@ -8,6 +8,7 @@ import io.coordkit.saga.spi.SagaCall;
 import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.core.internal.participant.ParticipantEntry;
+import io.coordkit.txn.core.internal.participant.UndoableStep;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Decision;
 import io.coordkit.txn.spi.TryReply;
@@ -71,7 +72,11 @@ final class SagaGuard {
                     logic.name(),
                     call.sagaId(),
                     () -> logic.request(call),
-                    () -> actOnce(runner, call, SagaGuardRow.DONE, local -> runAction(local, call)));
+                    () -> UndoableStep.runAction(
+                            call.sagaName(),
+                            call.step(),
+                            logic.isUndoable(call),
+                            () -> actOnce(runner, call, SagaGuardRow.DONE, local -> runAction(local, call))));
         } catch (RefusedException e) {
             BranchReply.Refused refusal = e.toReply();
             return refusal.code() == BranchReply.Code.BUSINESS && !call.isForwardOnly()

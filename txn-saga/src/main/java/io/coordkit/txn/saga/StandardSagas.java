@@ -45,10 +45,16 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     public <I> SagaRun start(Saga<I> definition, String id, I input) {
         RegisteredDefinition<?> registered = definitionOf(definition);
         SagaRow row = newRow(registered, definition, id, input);
-        return engine.joined.joinOr(
-                startOf(id),
-                transaction -> startJoined(transaction, row, input),
-                () -> startAlone(registered, row, input));
+        return engine.joined.joinOr(startOf(id), transaction -> startJoined(transaction, row, input), () -> {
+            UndoableStep.requireSagaOutside(row.id());
+            return startAlone(registered, row, input);
+        });
+    }
+
+    @Override
+    public <I> SagaRun startIndependently(Saga<I> definition, String id, I input) {
+        RegisteredDefinition<?> registered = definitionOf(definition);
+        return startAlone(registered, newRow(registered, definition, id, input), input);
     }
 
     private SagaRun startJoined(Connection transaction, SagaRow row, Object input) throws SQLException {
@@ -63,7 +69,6 @@ final class StandardSagas implements Sagas, WorkGate.Owner {
     }
 
     private SagaRun startAlone(RegisteredDefinition<?> registered, SagaRow row, Object input) {
-        UndoableStep.requireSagaOutside(row.id());
         StepPool pool = registered.pools().get(0);
         if (!pool.tryEnter(false)) {
             SagaRun waiting = handle(row, input, engine.store.insert(row), null);

@@ -146,8 +146,8 @@ final class StepAttempt<I> {
 
     private <J, R> Optional<SagaChange> call(SagaStep<J, R> step) throws Exception {
         if (step.code() instanceof StepCode.Local<J, R> local) {
-            return Optional.of(inHook(() -> engine.localSteps.run(
-                    row, connection -> local(step, local, new StepScope.InTransaction(stored, connection)))));
+            return Optional.of(inHook(() -> marked(() -> engine.localSteps.run(
+                    row, connection -> local(step, local, new StepScope.InTransaction(stored, connection))))));
         }
         if (step.code() instanceof StepCode.Signal<J, R> signal) {
             return Optional.of(inHook(() -> engine.localSteps.run(row, connection -> {
@@ -165,19 +165,15 @@ final class StepAttempt<I> {
         return engine.hook.run(saga.name(), row.id(), this::<Object>input, code);
     }
 
-    private <C extends SagaContext, J, R> @Nullable R act(SagaStep.Action<C, J, R> action, C scope) throws Exception {
-        return UndoableStep.runAction(
-                        saga.name(),
-                        row.current().name(),
-                        row.current().role() == StepList.Role.STEP,
-                        () -> Optional.ofNullable(action.run(scope, input())))
-                .orElse(null);
+    private <T> T marked(WorkGate.Work<T, Exception> code) throws Exception {
+        boolean isUndoable = !isCompensation && row.current().role() == StepList.Role.STEP;
+        return UndoableStep.runAction(saga.name(), row.current().name(), isUndoable, code);
     }
 
     private <J, R> SagaChange local(SagaStep<J, R> step, StepCode.Local<J, R> code, SagaContext.Local scope)
             throws Exception {
         if (!isCompensation) {
-            return acted(StepResults.encode(step, act(code.action(), scope)));
+            return acted(StepResults.encode(step, code.action().run(scope, input())));
         }
         if (row.stepNo < row.done) { // otherwise the action was in doubt, and an operator has undone it
             compensate(step, code.undo(), scope);
@@ -190,7 +186,7 @@ final class StepAttempt<I> {
         isCompensation &= row.stepNo < row.done || !code.guarantee().isAnswerRepeated();
         StepScope.WithKey scope = new StepScope.WithKey(stored, isCompensation);
         if (!isCompensation) {
-            return actedExternally(step, code, act(code.action(), scope));
+            return marked(() -> actedExternally(step, code, code.action().run(scope, input())));
         }
         compensate(step, code.undo(), scope);
         success = new LateSuccess(row, true);
@@ -302,8 +298,8 @@ final class StepAttempt<I> {
                     error,
                     engine.reports.traces.ifDue(row.current().name(), failure));
         }
-        // A forbidden statement, such as a commit, would fail each time.
-        boolean isHopeless = row.current().kind() == StepList.Kind.LOCAL
+        // Something forbidden, such as a commit, would fail each time.
+        boolean isHopeless = row.current().kind() != StepList.Kind.REMOTE
                 && RestrictedConnection.forbidden(failure).isPresent();
         if (isHopeless || change.after.attempts >= engine.options.maxAttempts()) {
             return change.stop(SagaRow.Attention.FAILED, error);

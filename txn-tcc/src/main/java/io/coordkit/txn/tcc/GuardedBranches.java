@@ -11,6 +11,7 @@ import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.participant.GuardedCalls;
 import io.coordkit.txn.core.internal.participant.ParticipantEntry;
+import io.coordkit.txn.core.internal.participant.UndoableStep;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.Operation;
@@ -174,8 +175,9 @@ final class GuardedBranches implements ParticipantBranches {
     }
 
     private TryReply carryOut(BranchCall call, @Nullable MultiHold holds) throws SQLException {
+        Statements.Call<TryReply> step = () -> runner.run(call.gid(), local -> guard.carryOut(local, call, holds));
         Statements.Call<TryReply> transaction =
-                () -> runner.run(call.gid(), local -> guard.carryOut(local, call, holds));
+                call.operation() == Operation.TRY ? () -> UndoableStep.runTry(call, step::run) : step;
         try {
             return hook.hasHook() ? inHook(call, transaction) : transaction.run();
         } catch (RefusedException e) {

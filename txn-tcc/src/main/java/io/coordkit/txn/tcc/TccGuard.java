@@ -7,7 +7,6 @@ import io.coordkit.txn.Payload;
 import io.coordkit.txn.RefusedException;
 import io.coordkit.txn.TxnException;
 import io.coordkit.txn.core.internal.participant.ParticipantEntry;
-import io.coordkit.txn.core.internal.participant.UndoableStep;
 import io.coordkit.txn.spi.BranchCall;
 import io.coordkit.txn.spi.BranchReply;
 import io.coordkit.txn.spi.BranchReply.Code;
@@ -172,11 +171,7 @@ final class TccGuard<Q, R> {
     private Optional<Payload> runTry(LocalTransaction local, BranchCall call, @Nullable MultiHold holds)
             throws SQLException {
         ChildCalls calls = new ChildCalls(children, local, call);
-        Business<R> logic = lent -> UndoableStep.runTry(
-                        call,
-                        () -> Optional.ofNullable(
-                                steps.onTry(new StepContext(call, lent, holds, calls), codecs.request(call))))
-                .orElse(null);
+        Business<R> logic = lent -> steps.onTry(new StepContext(call, lent, holds, calls), codecs.request(call));
         Optional<R> returned = entry.refusingForbidden(call, () -> calls.around(() -> lend(local, call, logic)));
         Optional<Payload> result = codecs.write(call, returned.orElse(null));
         if (result.isPresent()) {

@@ -131,6 +131,11 @@ public final class ConnectionBorrower {
         return framework().isEmpty() && knownPool().filter(KnownPool::joinsJta).isPresent();
     }
 
+    /** Whether the pool must be rejected. With Spring, its own transactions show those of JTA. */
+    boolean lacksJtaManager(KnownPool pool) {
+        return pool.joinsJta() && framework().isEmpty() && !Frameworks.IS_ON_CLASS_PATH;
+    }
+
     public Threads threads() {
         return threads;
     }
@@ -218,7 +223,7 @@ public final class ConnectionBorrower {
     }
 
     public SqlSession prepare(RawConnection borrowed, StatementTimeouts limits) throws SQLException {
-        if (hasUnseenJta() && !Frameworks.IS_ON_CLASS_PATH) { // Spring's own transactions show those of JTA
+        if (knownPool().filter(this::lacksJtaManager).isPresent()) {
             throw rejectJta(borrowed);
         }
         ConnectionState state = new ConnectionState(borrowed, limits);

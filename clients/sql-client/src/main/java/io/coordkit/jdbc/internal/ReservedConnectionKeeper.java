@@ -1,5 +1,6 @@
 package io.coordkit.jdbc.internal;
 
+import io.coordkit.ConfigurationException;
 import io.coordkit.internal.assembly.PartContext;
 import io.coordkit.internal.assembly.PoolReserve;
 import io.coordkit.internal.concurrent.Uninterruptibly;
@@ -7,6 +8,7 @@ import io.coordkit.internal.framework.JoiningSource;
 import io.coordkit.jdbc.internal.pool.ConnectionUse;
 import io.coordkit.jdbc.internal.pool.KnownPool;
 import io.coordkit.jdbc.internal.pool.ReservedConnections;
+import io.coordkit.jdbc.internal.pool.UnseenJta;
 import io.coordkit.jdbc.internal.timeout.StatementTimeouts;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -34,6 +36,9 @@ public final class ReservedConnectionKeeper implements PoolReserve {
         try {
             Uninterruptibly.get(kept, MAX_WAIT);
         } catch (ExecutionException | TimeoutException e) {
+            if (e.getCause() instanceof ConfigurationException rejection) {
+                throw rejection;
+            }
             LoggerFactory.getLogger(ReservedConnectionKeeper.class)
                     .debug("The kit starts without spare connections", e);
         }
@@ -46,6 +51,9 @@ public final class ReservedConnectionKeeper implements PoolReserve {
         List<ReservedConnections.Share> kept = new ArrayList<>();
         KnownPool.started(JoiningSource.poolOf(client.source()), context.poolSize())
                 .ifPresent(pool -> {
+                    if (client.lacksJtaManager(pool)) {
+                        throw UnseenJta.refusal();
+                    }
                     client.joinReserved(pool, ConnectionUse.STATEMENTS).ifPresent(kept::add);
                     // On a smaller pool, only components that run the application's code take this one. JTA cannot use
                     // it.

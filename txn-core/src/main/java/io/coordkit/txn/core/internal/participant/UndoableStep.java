@@ -7,7 +7,8 @@ import java.sql.SQLFeatureNotSupportedException;
 /**
  * Marks the thread of a step that an abort may undo: a try, the work of an XA participant, or a saga's action that has a
  * compensation. A transaction or saga that begins there is independent, and outlasts the abort. So it is rejected
- * there, unless the application declares that it wants this. Thread-safe.
+ * there, unless the application declares that it wants this. Mark the step's whole transaction, because its commit runs
+ * the application's listeners. Thread-safe.
  */
 public final class UndoableStep {
     /** Names the step; null outside of such a step. */
@@ -47,14 +48,15 @@ public final class UndoableStep {
         }
     }
 
-    /** Call this on the thread that starts a saga, unless the application has named the transaction for that. */
+    /** Call this on the thread that starts a saga, unless the application has declared that it may outlast an abort. */
     public static void requireSagaOutside(String id) {
         String step = CURRENT.get();
         if (step != null) {
-            throw forbidden("saga '" + id + "' was not started, because it begins inside " + step
-                    + ". It would go on if the caller aborts. Start it in the confirm, or in a step that cannot be "
-                    + "compensated. If your cancel or compensation stops the saga, or it must go on, use "
-                    + "startInTransaction. See docs/reference/transactions.md#nested-transactions");
+            throw forbidden(
+                    "saga '" + id + "' was not started, because it begins inside " + step
+                            + ". It would go on if the caller aborts. Start it after the commit: in the caller, in the confirm,"
+                            + " or in a step that you add with pivot or then. If your cancel or compensation stops the saga,"
+                            + " or it must go on, use startIndependently. See docs/reference/transactions.md#nested-transactions");
         }
     }
 
