@@ -389,6 +389,12 @@ public interface Dialect {
     Optional<Long> insertNumbered(Statements sql, QualifiedTable table, String column) throws SQLException;
 
     /**
+     * Lets such a table number its further rows above {@code last}, also while others insert rows. Call it in a
+     * transaction of its own. It may fail with a duplicate key if the table has already reached that number.
+     */
+    void skipNumbers(Statements sql, QualifiedTable table, String column, long last) throws SQLException;
+
+    /**
      * Reads the counter that numbers a column, and writes nothing. Empty if there is none, or if the database itself keeps
      * it ascending and ahead of all rows.
      */

@@ -493,6 +493,21 @@ enum H2Dialect implements Dialect {
         return sql.updateReturning(column, "INSERT INTO " + table + " (" + column + ") VALUES (DEFAULT)");
     }
 
+    /** No lock stops H2 from numbering a row. So a restart could move the counter back, and is avoided if possible. */
+    @Override
+    public void skipNumbers(Statements sql, QualifiedTable table, String column, long last) throws SQLException {
+        long next = sql.one(
+                row -> row.getLong(1),
+                "SELECT MAX(IDENTITY_BASE) FROM INFORMATION_SCHEMA.COLUMNS" + OF_TABLE,
+                table.schema(),
+                spellings(table));
+        if (next <= last) {
+            sql.execute(
+                    "ALTER TABLE " + table + " ALTER COLUMN " + column + " RESTART WITH (SELECT GREATEST(COALESCE(MAX("
+                            + column + "), 0), " + last + ") + 1 FROM " + table + ")");
+        }
+    }
+
     /** All connections share the cache of an identity column. */
     @Override
     public Optional<ColumnSequence> sequence(Statements sql, QualifiedTable table, String column) throws SQLException {

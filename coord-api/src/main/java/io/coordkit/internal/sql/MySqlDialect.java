@@ -719,6 +719,11 @@ enum MySqlDialect implements Dialect {
         return sql.updateReturning(column, "INSERT INTO " + table + " (" + column + ") VALUES (NULL)");
     }
 
+    @Override
+    public void skipNumbers(Statements sql, QualifiedTable table, String column, long last) throws SQLException {
+        sql.update("INSERT INTO " + table + " (" + column + ") VALUES (?)", last);
+    }
+
     /** Each inserted or replicated row raises the counter, and {@code ALTER TABLE} cannot set it below a row. */
     @Override
     public Optional<ColumnSequence> sequence(Statements sql, QualifiedTable table, String column) {

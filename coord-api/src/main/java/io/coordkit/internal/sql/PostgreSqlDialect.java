@@ -653,6 +653,11 @@ enum PostgreSqlDialect implements Dialect {
     }
 
     @Override
+    public void skipNumbers(Statements sql, QualifiedTable table, String column, long last) throws SQLException {
+        PostgreSqlSequences.skip(sql, table, column, last);
+    }
+
+    @Override
     public Optional<ColumnSequence> sequence(Statements sql, QualifiedTable table, String column) throws SQLException {
         return PostgreSqlSequences.find(sql, table, column);
     }

@@ -50,6 +50,15 @@ final class PostgreSqlSequences {
         return Optional.of(new ColumnSequence(table, found.flaws, position, advance));
     }
 
+    /** The lock keeps inserts from taking numbers between {@code nextval} and {@code setval}. */
+    static void skip(Statements sql, QualifiedTable table, String column, long last) throws SQLException {
+        String sequence = sql.first(PostgreSqlSequences::read, FIND, table.qualified(), column)
+                .orElseThrow(() -> new SQLException("the column has no sequence"))
+                .literal;
+        sql.execute("LOCK TABLE " + table + " IN SHARE ROW EXCLUSIVE MODE");
+        sql.execute("SELECT setval(" + sequence + ", GREATEST(nextval(" + sequence + "), " + last + " + 1), false)");
+    }
+
     private static Found read(ResultSet row) throws SQLException {
         String name = row.getString("name");
         String alter = "ALTER SEQUENCE " + name;

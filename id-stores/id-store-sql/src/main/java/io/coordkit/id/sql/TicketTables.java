@@ -6,7 +6,6 @@ import io.coordkit.id.IdRange;
 import io.coordkit.id.IdUnavailableException;
 import io.coordkit.id.RangeGuarantee;
 import io.coordkit.id.internal.RangeCounter;
-import io.coordkit.internal.sql.ColumnSequence;
 import io.coordkit.internal.sql.QualifiedTable;
 import io.coordkit.internal.sql.SqlFailureKind;
 import io.coordkit.internal.sql.Statements;
@@ -121,15 +120,17 @@ final class TicketTables implements RangeTable {
         return -Math.floorDiv(-id, step);
     }
 
-    /** Moves the table's counter past this ticket. On MySQL, the row alone does that. */
+    /** Moves the table's counter past this ticket. */
     private static void raise(SqlSession session, String tag, QualifiedTable table, long ticket) throws SQLException {
         try {
-            insertIfNew(session, "INSERT INTO " + table + " (ticket) VALUES (?)", ticket);
-            Optional<ColumnSequence> sequence = session.dialect().sequence(session, table, TICKET);
-            if (sequence.isPresent() && sequence.get().position() != ColumnSequence.Position.AHEAD) {
-                session.execute(sequence.get().advance());
-            }
+            session.inTransaction(session.dialect().limitLockWait(LOCK_WAIT), () -> {
+                session.dialect().skipNumbers(session, table, TICKET, ticket);
+                return true;
+            });
         } catch (SQLException e) {
+            if (SqlErrors.isDuplicateKey(e)) {
+                return;
+            }
             if (OtherCounters.isTemporary(e)) {
                 throw e;
             }

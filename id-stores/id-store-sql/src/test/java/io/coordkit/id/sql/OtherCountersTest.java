@@ -15,7 +15,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Properties;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.h2.jdbcx.JdbcDataSource;
 import org.jdbi.v3.core.Jdbi;
@@ -80,6 +84,40 @@ class OtherCountersTest {
         }
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"mariadb", "postgresql"})
+    void threadsThatRaiseATicketTableTogether_allContinueAbove(String server) {
+        pool.setJdbcUrl(create(server));
+        List<String> tags = IntStream.range(0, 15).mapToObj(i -> "tag" + i).toList();
+        try (RangeAllocator tickets = open(AUTO_INCREMENT, 10);
+                RangeAllocator ahead = open(ID_GENERATOR, 50)) {
+            for (String tag : tags) {
+                tickets.allocate(tag);
+                ahead.allocate(tag);
+            }
+        }
+
+        try (RangeAllocator tickets = open(AUTO_INCREMENT, 10);
+                ExecutorService threads = Executors.newFixedThreadPool(6)) {
+            for (String tag : tags) {
+                List<CompletableFuture<Long>> starts = Stream.generate(() -> CompletableFuture.supplyAsync(
+                                () -> tickets.allocate(tag).from(), threads))
+                        .limit(6)
+                        .toList();
+
+                assertThat(starts.stream().map(CompletableFuture::join))
+                        .doesNotHaveDuplicates()
+                        .allMatch(from -> from > 60);
+            }
+        }
+    }
+
+    @Test
+    @Tag("conformance")
+    void ticketsOnMySql_areRaisedTogetherToo() {
+        threadsThatRaiseATicketTableTogether_allContinueAbove("mysql");
+    }
+
     @Test
     @Tag("conformance")
     void onMySql_too() {
@@ -113,9 +151,18 @@ class OtherCountersTest {
     @Test
     void aTicketTableThatCannotBeRaised_isRejectedWithItsRemedy() {
         prepareEmptyTickets("postgresql", "GENERATED ALWAYS AS IDENTITY");
+        open(AUTO_INCREMENT, 10).close();
+        String role = "r" + UUID.randomUUID().toString().replace("-", "");
+        execute("CREATE ROLE " + role + "; GRANT ALL ON ALL TABLES IN SCHEMA public TO " + role);
 
-        assertThatThrownBy(() -> allocate(AUTO_INCREMENT, 10, "order"))
-                .hasMessageContainingAll("id_ticket_1", "restart its column ticket at 51");
+        try (HikariDataSource limited = new HikariDataSource()) {
+            limited.setJdbcUrl(pool.getJdbcUrl() + "&options=-c%20role=" + role);
+            try (RangeAllocator tickets = SqlRangeAllocator.using(
+                    limited, SqlRangeOptions.DEFAULTS.withTable(AUTO_INCREMENT).withStep(10))) {
+                assertThatThrownBy(() -> tickets.allocate("order"))
+                        .hasMessageContainingAll("id_ticket_1", "restart its column ticket at 51");
+            }
+        }
         execute("ALTER TABLE id_ticket_1 ALTER ticket RESTART WITH 51");
         assertThat(allocate(AUTO_INCREMENT, 10, "order").from()).isEqualTo(501);
     }
