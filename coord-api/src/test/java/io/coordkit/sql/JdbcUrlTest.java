@@ -1,8 +1,11 @@
 package io.coordkit.sql;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.coordkit.internal.logging.Addresses;
 import java.time.Duration;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
@@ -19,6 +22,15 @@ class JdbcUrlTest {
                     """)
     void place_containsNoSecretOfTheUrl(String url, String place) {
         assertThat(JdbcUrl.place(url)).isEqualTo(place);
+    }
+
+    @Test
+    void passwordThatLooksLikeTwoAccounts_isRejected_ifTheDriverWouldQuoteItAsAHost() {
+        String twoAccounts = "jdbc:mysql://u:secret@one:3306,u:secret@two/shop";
+        String oneAccount = "jdbc:mysql://u:se@c:1&ret,mo:re@db/shop";
+
+        Addresses.checkJdbc(twoAccounts, twoAccounts);
+        assertThatThrownBy(() -> Addresses.checkJdbc(oneAccount, oneAccount)).hasMessageContaining("percent-encode");
     }
 
     @ParameterizedTest

@@ -36,7 +36,8 @@ public final class Addresses {
     private static final Pattern NAMED_VALUE = Pattern.compile("(?is)[^@]*(?:user|password|name|config)\\w*=.*");
 
     /** Only MySQL's driver reads accounts. Each host may have its own. */
-    private static final Pattern MYSQL_ACCOUNTS = Pattern.compile("[^@,()\\[\\]]*@(?:[^@,]+,[^@,:]+:[^@,()\\[\\]]*@)*");
+    private static final Pattern MYSQL_ACCOUNTS =
+            Pattern.compile("[^@,()\\[\\]]*@(?:(?=[^@,]+,)" + HOST + ",[^@,:]+:[^@,()\\[\\]]*@)*");
 
     /** A piece of a password after an {@code &} is harmless only if the driver can read it as a parameter. */
     private static final Pattern QUERY = Pattern.compile("(?s)[^&]*+(?:&[\\w.-]*+ *+(?:=[^&]*+)?)*+");

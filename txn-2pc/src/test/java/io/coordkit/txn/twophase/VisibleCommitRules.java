@@ -15,6 +15,8 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.Test;
@@ -79,8 +81,16 @@ abstract class VisibleCommitRules extends ReadOnlyBranchRules {
 
     @Test
     void X62_aRetry_loadsTheStoredValue_whenTheCommitIsVisible() throws Exception {
-        TwoPhase coordinator = withSlowCommitsInTheStock();
-        Callable<String> stored = () -> "stored " + items(stock);
+        // The commit's delay counts from the retry, and ends as soon as the retry has loaded too early.
+        CompletableFuture<Boolean> mayCommit = new CompletableFuture<>();
+        var _ = mayCommit.completeOnTimeout(true, MAX_WAIT.toSeconds(), TimeUnit.SECONDS);
+        stock = XaDatabase.of("stock", HookedCommits.of(stock.source(), mayCommit::join));
+        TwoPhase coordinator = coordinator();
+        Callable<String> stored = () -> {
+            String value = "stored " + items(stock);
+            mayCommit.complete(true);
+            return value;
+        };
 
         Outcome<String> first = coordinator
                 .begin(gid)
@@ -90,8 +100,10 @@ abstract class VisibleCommitRules extends ReadOnlyBranchRules {
         Outcome<String> withOtherRows = coordinator
                 .begin(gid)
                 .timeout(MAX_WAIT)
+                .awaitPhase2(Duration.ZERO) // so that only the wait before the load is left
                 .runOrLoad(
                         tx -> {
+                            var _ = mayCommit.completeOnTimeout(true, 1, TimeUnit.SECONDS);
                             insert(tx, "orders", "again");
                             return "again";
                         },
