@@ -7,16 +7,16 @@ import java.util.List;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.condition.DisabledIfSystemProperty;
 
-@DisabledIfSystemProperty(named = "coordkit.full", matches = "true")
 class TestSizeTest {
     private static final List<Integer> CASES = IntStream.range(0, 10).boxed().toList();
 
     @Test
-    void everyNth_isThatPart() {
-        assertThat(TestSize.everyNth(3, 1, CASES)).containsExactly(1, 4, 7);
-        assertThat(TestSize.everyNth(3, 4, CASES)).containsExactly(1, 4, 7);
+    void everyNth_isThatPart_unlessTheSizeIsFull() {
+        List<Integer> expected = TestSize.isFull() ? CASES : List.of(1, 4, 7);
+
+        assertThat(TestSize.everyNth(3, 1, CASES)).isEqualTo(expected);
+        assertThat(TestSize.everyNth(3, 4, CASES)).isEqualTo(expected);
         assertThat(TestSize.everyNth(1, 5, CASES)).isEqualTo(CASES);
     }
 
@@ -30,7 +30,9 @@ class TestSizeTest {
     }
 
     @Test
-    void aFixedPart_hasAFixedSeed() {
-        assertThat(TestSize.seed(getClass())).isEqualTo(TestSize.seed(getClass()));
+    void theSeed_isNewOnlyAtFullSize_andWithoutAChosenOne() {
+        boolean isRandom = TestSize.isFull() && Long.getLong("coordkit.seed") == null;
+
+        assertThat(TestSize.seed(getClass()) != TestSize.seed(getClass())).isEqualTo(isRandom);
     }
 }

@@ -44,6 +44,7 @@ enum GuardFault {
         return switch (this) {
             case T22_RUNS_THE_EMPTY_CANCEL -> Set.of(rule(), "T40");
             case T23_FORGETS_ON_CANCEL, T25_IGNORES_THE_PAYLOAD -> Set.of(rule(), "T38");
+            case T31_CANCELS_WHATEVER_IT_IS_TOLD -> Set.of(rule(), "T95"); // whose branches also ask for their outcome
             default -> Set.of(rule());
         };
     }
