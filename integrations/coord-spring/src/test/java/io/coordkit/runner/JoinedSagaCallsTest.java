@@ -124,7 +124,7 @@ class JoinedSagaCallsTest {
     }
 
     @Test
-    void independentStart_outlastsARollback() {
+    void independentStart_outlastsARollback() throws Exception {
         Shop shop = shop(Stack.JDBC);
         String id = newId();
 
