@@ -162,11 +162,7 @@ class ShedLockSuiteTest {
     @Tag("variant")
     class OnRedlock extends Suite {
         private static final Duration MAX_TTL = Duration.ofMinutes(6);
-
-        /** ShedLock's fuzz test keeps all processors busy, and fails at the first request without an answer. */
-        private static final Settings SETTINGS =
-                new Settings("", Map.of("max-ttl", MAX_TTL.toString(), "node-timeout", "10s"));
-
+        private static final Settings SETTINGS = new Settings("", Map.of("max-ttl", MAX_TTL.toString()));
         private static final List<RedisServer> NODES =
                 Stream.generate(RedisServer::start).limit(3).toList();
         private static final String URI = LockStore.redlock(NODES, MAX_TTL.toMillis());

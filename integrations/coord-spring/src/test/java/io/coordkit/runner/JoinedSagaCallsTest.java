@@ -67,7 +67,7 @@ class JoinedSagaCallsTest {
 
         /** A step that an abort can undo must declare its start. */
         void makeIn(Place place) {
-            boolean isUndoable = place == Place.TCC_STEP || place == Place.SAGA_PARTICIPANT;
+            boolean isUndoable = place == Place.TCC_STEP;
             makeAfter(isUndoable ? sagas.startInTransaction(PAYMENT, started, "") : sagas.start(PAYMENT, started, ""));
         }
 
@@ -133,9 +133,9 @@ class JoinedSagaCallsTest {
         assertThat(shop.kit.sagas().find(id)).isPresent();
     }
 
-    @ParameterizedTest
-    @EnumSource(names = {"TCC_STEP", "SAGA_PARTICIPANT"})
-    void startInAListenerOfAnUndoableStep_isRejected(Place place) {
+    @Test
+    void startInAListenerOfATry_isRejected() {
+        Place place = Place.TCC_STEP;
         Shop shop = shop(Stack.JDBC);
         List<@Nullable Throwable> failures = new CopyOnWriteArrayList<>();
         Runnable start =

@@ -225,7 +225,7 @@ class BegunInsideStepTest {
                     MAX_WAIT,
                     () -> kit.sagas().find("order-1").orElseThrow().status().needsAttention());
             assertThat(kit.sagas().admin().show("order-1").orElseThrow().lastError())
-                    .contains("startIndependently");
+                    .contains("was not started");
         }
     }
 
