@@ -25,15 +25,14 @@ public interface ApplicationFramework {
 
     /** Returns the framework for a component that the application has opened itself. */
     static ApplicationFramework onClassPath() {
-        return find().orElseGet(() -> new ApplicationFramework() {});
-    }
-
-    /** Empty if no module for a framework is on the class path. */
-    static Optional<ApplicationFramework> find() {
         return ServiceLoader.load(ApplicationFramework.class, ApplicationFramework.class.getClassLoader())
                 .findFirst()
-                .or(() -> ServiceLoader.load(ApplicationFramework.class).findFirst());
+                .or(() -> ServiceLoader.load(ApplicationFramework.class).findFirst())
+                .orElseGet(None::new);
     }
+
+    /** Stands in where no framework takes part. */
+    record None() implements ApplicationFramework {}
 
     /** Whether deliveries and steps may begin. While they may not, messages and sagas are only stored. */
     default boolean isRunning() {

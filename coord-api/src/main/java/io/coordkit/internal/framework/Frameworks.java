@@ -16,9 +16,6 @@ import javax.sql.DataSource;
 public final class Frameworks {
     public static final ApplicationFramework ON_CLASS_PATH = ApplicationFramework.onClassPath();
 
-    /** False if {@link #ON_CLASS_PATH} only stands in for a framework. */
-    public static final boolean IS_ON_CLASS_PATH = ApplicationFramework.find().isPresent();
-
     /** Those that a data source brings. Each is forgotten with its data source. */
     private static final List<WeakReference<ApplicationFramework>> BROUGHT = new CopyOnWriteArrayList<>();
 

@@ -11,6 +11,7 @@ import java.util.Map;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -27,8 +28,21 @@ class AfterCommitCallsTest {
 
     private final Queue<Throwable> failures = new ConcurrentLinkedQueue<>();
 
-    /** Spring only logs the failure of a listener. */
     private void callAfterCommit(Shop shop, Runnable first) {
+        callAfterCommit(shop, first, saga -> shop.kit.sagas().start(shop.saga, saga, saga));
+    }
+
+    /** An abort can still undo a committed try, so its listener must declare the start. */
+    private void callAfterCommitOf(Place place, Shop shop) {
+        if (place == Place.TCC_STEP) {
+            callAfterCommit(shop, () -> {}, saga -> shop.kit.sagas().startIndependently(shop.saga, saga, saga));
+        } else {
+            callAfterCommit(shop, () -> {});
+        }
+    }
+
+    /** Spring only logs the failure of a listener. */
+    private void callAfterCommit(Shop shop, Runnable first, Consumer<String> start) {
         Cell once = new Cell(shop, Place.ONCE);
         String saga = "saga-" + once.id();
         shop.scripts.put(saga, connection -> {});
@@ -39,7 +53,7 @@ class AfterCommitCallsTest {
                         throw new IllegalStateException("no paper");
                     });
                     once.assertCommits(1, connection -> {});
-                    shop.kit.sagas().start(shop.saga, saga, saga);
+                    start.accept(saga);
                     if (shop.stack.hasSpring()) {
                         new JdbcTemplate(shop.source).execute("SELECT 1");
                     }
@@ -60,7 +74,7 @@ class AfterCommitCallsTest {
     void listenerOfEachPlace_storesItsCalls(Stack stack) {
         try (Shop shop = new Shop(stack, stack == Stack.JDBC ? Server.MARIADB : Server.POSTGRESQL)) {
             for (Place place : Place.values()) {
-                new Cell(shop, place).assertCommits(1, connection -> callAfterCommit(shop, () -> {}));
+                new Cell(shop, place).assertCommits(1, connection -> callAfterCommitOf(place, shop));
             }
             assertStored(shop, Place.values().length);
         }

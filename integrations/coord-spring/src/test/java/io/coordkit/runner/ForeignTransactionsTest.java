@@ -27,6 +27,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.xa.PGXADataSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.jdbc.support.JdbcTransactionManager;
 import org.springframework.transaction.jta.JtaTransactionManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -52,6 +53,24 @@ class ForeignTransactionsTest {
 
     private static List<String> changed(JdbcTemplate database) {
         return database.query("SELECT id FROM account WHERE effects > 0", (row, number) -> row.getString(1));
+    }
+
+    @Test
+    void transactionOfAnOutboxInAnotherDatabase_isRejectedInLocalWork() {
+        DataSource orders = new DriverManagerDataSource(Server.POSTGRESQL.create());
+        DataSource messages = new DriverManagerDataSource(Server.POSTGRESQL.create());
+        try (var context = SmallApplication.with(
+                Shop.Listeners.class, "coordkit.tcc.log=app:orders", "coordkit.outbox.database=app:messages")) {
+            context.registerBean("orders", DataSource.class, () -> orders);
+            context.registerBean("messages", DataSource.class, () -> messages);
+            context.registerBean(JdbcTransactionManager.class, () -> new JdbcTransactionManager(orders));
+            context.refresh();
+            Outbox outbox = context.getBean(Outbox.class);
+
+            Throwable failure = order(context.getBean(Tcc.class), "order", _ -> outbox.inTransaction(_ -> 1));
+
+            assertThat(failure).hasStackTraceContaining("would commit on its own");
+        }
     }
 
     /** {@code @DSTransactional} makes the same calls to {@link LocalTxUtil}. */

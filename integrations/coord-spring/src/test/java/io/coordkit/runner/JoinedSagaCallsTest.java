@@ -135,13 +135,13 @@ class JoinedSagaCallsTest {
 
     @Test
     void startInAListenerOfATry_isRejected() {
-        Place place = Place.TCC_STEP;
         Shop shop = shop(Stack.JDBC);
         List<@Nullable Throwable> failures = new CopyOnWriteArrayList<>();
         Runnable start =
                 () -> failures.add(catchThrowable(() -> shop.kit.sagas().start(PAYMENT, newId(), "")));
 
-        new Cell(shop, place).assertCommits(1, connection -> shop.context().publishEvent(new Shop.Sold(start, start)));
+        new Cell(shop, Place.TCC_STEP)
+                .assertCommits(1, connection -> shop.context().publishEvent(new Shop.Sold(start, start)));
 
         assertThat(failures).hasSize(2).allSatisfy(each -> assertThat(each).hasMessageContaining("startIndependently"));
     }

@@ -225,13 +225,21 @@ class BegunInsideStepTest {
                     MAX_WAIT,
                     () -> kit.sagas().find("order-1").orElseThrow().status().needsAttention());
             assertThat(kit.sagas().admin().show("order-1").orElseThrow().lastError())
-                    .contains("was not started");
+                    .contains("startIndependently");
+        }
+    }
+
+    private static void tryAndCancel(XaParticipant<String> stock) {
+        TxnOrigin origin = new TxnOrigin("caller", "first/1", 1, Instant.now().plus(MAX_WAIT));
+        for (Operation operation : List.of(Operation.TRY, Operation.CANCEL)) {
+            assertThat(stock.call(
+                            new BranchCall("order-1", "1", "stock", operation, 1, origin, Payload.of(new byte[0]), "")))
+                    .succeedsWithin(MAX_WAIT);
         }
     }
 
     @Test
     void startThatJoinsTheWorkOfAnXaParticipant_isUndoneWithIt() {
-        TxnOrigin origin = new TxnOrigin("caller", "first/1", 1, Instant.now().plus(MAX_WAIT));
         List<Boolean> started = new CopyOnWriteArrayList<>();
         try (Coordkit kit = Coordkit.on(XaDatabase.joining("stock", books.pool))
                         .saga(INNER)
@@ -243,11 +251,7 @@ class BegunInsideStepTest {
                                         kit.sagas().start(INNER, "inner", in).isNew()))
                         .asks("caller", inquiry -> CompletableFuture.completedStage(new InquiryReply.Undecided()))
                         .open()) {
-            for (Operation operation : List.of(Operation.TRY, Operation.CANCEL)) {
-                assertThat(stock.call(new BranchCall(
-                                "order-1", "1", "stock", operation, 1, origin, Payload.of(new byte[0]), "")))
-                        .succeedsWithin(MAX_WAIT);
-            }
+            tryAndCancel(stock);
 
             assertThat(started).containsExactly(true);
             assertThat(kit.sagas().find("inner")).isEmpty();
@@ -256,7 +260,6 @@ class BegunInsideStepTest {
 
     @Test
     void workOfAnXaParticipant_rejects() throws Exception {
-        TxnOrigin origin = new TxnOrigin("caller", "first/1", 1, Instant.now().plus(MAX_WAIT));
         try (Coordkit kit = setup.open();
                 XaParticipant<String> stock = XaParticipant.on(
                                 XaDatabase.of("stock", xa()),
@@ -264,11 +267,7 @@ class BegunInsideStepTest {
                                 (step, in) -> beginAll("work"))
                         .asks("caller", inquiry -> CompletableFuture.completedStage(new InquiryReply.Undecided()))
                         .open()) {
-            for (Operation operation : List.of(Operation.TRY, Operation.CANCEL)) {
-                assertThat(stock.call(new BranchCall(
-                                "order-1", "1", "stock", operation, 1, origin, Payload.of(new byte[0]), "")))
-                        .succeedsWithin(MAX_WAIT);
-            }
+            tryAndCancel(stock);
             kit.awaitIdle(MAX_WAIT);
         }
 

@@ -131,9 +131,11 @@ public final class ConnectionBorrower {
         return framework().isEmpty() && knownPool().filter(KnownPool::joinsJta).isPresent();
     }
 
-    /** Whether the pool must be rejected. With Spring, its own transactions show those of JTA. */
+    /** Whether the pool must be rejected. In a Spring application, Coordkit sees JTA's transactions through Spring. */
     boolean lacksJtaManager(KnownPool pool) {
-        return pool.joinsJta() && framework().isEmpty() && !Frameworks.IS_ON_CLASS_PATH;
+        return pool.joinsJta()
+                && framework().isEmpty()
+                && Frameworks.ON_CLASS_PATH instanceof ApplicationFramework.None;
     }
 
     public Threads threads() {

@@ -58,7 +58,7 @@ public final class UserCodeRunner {
 
     /** Returns a runner for work without the application's code. It opens no session, and so needs no tenant. */
     public UserCodeRunner withoutFramework() {
-        return new UserCodeRunner(client, new ApplicationFramework() {}, executor, routing);
+        return new UserCodeRunner(client, new ApplicationFramework.None(), executor, routing);
     }
 
     /** Returns a runner that uses the caller's connection; see {@link SqlExecutor#on}. */

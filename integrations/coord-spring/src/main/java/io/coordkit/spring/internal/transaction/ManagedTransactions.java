@@ -222,12 +222,7 @@ public final class ManagedTransactions {
                                         new ConfigurationException("The transaction cannot run. " + notShared(manager)))
                                 .getConnection();
                         TransactionSynchronizationManager.registerSynchronization(new TransactionBoundary(
-                                transaction,
-                                ofManager,
-                                duringWork,
-                                keys().toList(),
-                                hasOtherManagers,
-                                outer.isOfStarter));
+                                transaction, ofManager, duringWork, keys().toList(), hasOtherManagers));
                         Connection lent = ofCoordkit != null ? ofManager : transaction.adopt(ofManager);
 
                         if (onlyShowsConnection) {

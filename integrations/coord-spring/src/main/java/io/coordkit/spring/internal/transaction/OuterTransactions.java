@@ -41,7 +41,7 @@ final class OuterTransactions implements AutoCloseable {
     private Collection<Object> bound = List.of();
 
     /** Of the component that begins the new transaction. */
-    final boolean isOfStarter;
+    private final boolean isOfStarter;
 
     /** The data source of the new transaction, if it may take part in JTA. */
     private @Nullable DataSource enlisting;

@@ -29,7 +29,6 @@ final class TransactionBoundary implements TransactionSynchronization {
     private final BoundResources duringWork;
     private final List<Object> keys;
     private final boolean hasOtherManagers;
-    private final boolean isOfStarter;
     private final BoundResources whileSuspended = new BoundResources();
     private boolean isEnding;
     private boolean isExplained = true;
@@ -44,9 +43,7 @@ final class TransactionBoundary implements TransactionSynchronization {
             Connection connection,
             BoundResources duringWork,
             List<Object> keys,
-            boolean hasOtherManagers,
-            boolean isOfStarter) {
-        this.isOfStarter = isOfStarter;
+            boolean hasOtherManagers) {
         this.transaction = transaction;
         this.connection = connection;
         this.duringWork = duringWork;
@@ -74,7 +71,7 @@ final class TransactionBoundary implements TransactionSynchronization {
     }
 
     boolean refusesNesting() {
-        return isOfStarter && !isEnding;
+        return !isEnding;
     }
 
     @Override

@@ -52,11 +52,10 @@ public final class UndoableStep {
     public static void requireSagaOutside(String id) {
         String step = CURRENT.get();
         if (step != null) {
-            throw forbidden(
-                    "saga '" + id + "' was not started, because it begins inside " + step
-                            + ". It would go on if the caller aborts. Start it after the commit: in the caller, in the confirm,"
-                            + " or in a step that you add with pivot or then. If your cancel or compensation stops the saga,"
-                            + " or it must go on, use startIndependently. See docs/reference/transactions.md#nested-transactions");
+            // A saga stores only the first 300 characters of an error, and the remedy must be among them.
+            throw forbidden("saga '" + id + "' begins inside " + step + ", and would go on after an abort. Start it"
+                    + " after run, in a confirm, or in a step added with pivot or then. To keep it here, use"
+                    + " startIndependently. See docs/reference/transactions.md#nested-transactions");
         }
     }
 
