@@ -124,7 +124,7 @@ final class DelayedClaims {
         long needed = neededUnit(clock, 0);
         requireInLayout(needed);
         if (needed > clock.lastUnit()) {
-            throw windowEnded(clock, "is not renewed yet. Restore the worker store, and check its clock", null);
+            throw windowEnded(clock, "is not renewed yet. Check the worker store, and its clock", null);
         }
     }
 
