@@ -56,14 +56,16 @@ conformance-table: ## write the table of coord-testkit/CONFORMANCE.md from the r
 	java -cp coord-testkit/target/classes io.coordkit.testkit.ConformancePage
 
 # At full size, a module needs far more processor time. So fewer modules run at once.
-soak: ## run everything at full size and with new seeds, then make faults and make conformance; SOAK='id-segment -Dcoordkit.soak.ids=1000000' runs only one module
+soak: FAULTS ?= PT10M
+soak: ## run everything at full size and with new seeds, then make faults and make conformance; SOAK='id-segment -Dcoordkit.soak.ids=1000000' runs only one module; FAULTS=PT1M shortens the tests under faults
 	scripts/released-jars
 	scripts/install-test-servers --soak
-	MODULES_AT_ONCE=$(or $(MODULES_AT_ONCE),3) scripts/run-tests $(SOAK) -Pall-suites -Psoak -Dcoordkit.full=true
+	MODULES_AT_ONCE=$(or $(MODULES_AT_ONCE),3) scripts/run-tests $(SOAK) -Pall-suites -Psoak -Dcoordkit.full=true \
+		-Dcoordkit.soak.faults=$(FAULTS)
 	$(if $(SOAK),,scripts/run-tests coord-spring-boot-starter -Dboot=4.1)
 	$(if $(SOAK),,scripts/test-oldest-clients)
 	$(if $(SOAK),,$(MAKE) compatibility)
-	$(if $(SOAK),,$(MAKE) faults FAULTS=$(or $(FAULTS),PT10M))
+	$(if $(SOAK),,$(MAKE) faults FAULTS=$(FAULTS))
 	$(if $(SOAK),,$(MAKE) conformance)
 	$(if $(SOAK),,$(MAKE) conformance BACKEND=facade ROUNDS=4 SEED=$$(date +%s))
 

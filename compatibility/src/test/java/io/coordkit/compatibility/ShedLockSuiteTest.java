@@ -17,11 +17,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ExecutionException;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import net.javacrumbs.shedlock.core.ExtensibleLockProvider;
 import net.javacrumbs.shedlock.core.SimpleLock;
 import net.javacrumbs.shedlock.test.support.AbstractExtensibleLockProviderIntegrationTest;
+import net.javacrumbs.shedlock.test.support.FuzzTester;
 import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -169,6 +171,16 @@ class ShedLockSuiteTest {
 
         OnRedlock() {
             super(() -> Locks.open(URI, SETTINGS, CoordObserver.NONE));
+        }
+
+        /** Its busy threads can delay an answer beyond the default timeout. Other tests have too short leases for this one. */
+        @Test
+        @Override
+        public void fuzzTestShouldPass() throws ExecutionException, InterruptedException {
+            Settings slowNodes = new Settings("", Map.of("max-ttl", MAX_TTL.toString(), "node-timeout", "10s"));
+            try (LockClient locks = Locks.open(URI, slowNodes, CoordObserver.NONE)) {
+                new FuzzTester(new CoordkitLockProvider(locks)).doFuzzTest();
+            }
         }
 
         @AfterAll

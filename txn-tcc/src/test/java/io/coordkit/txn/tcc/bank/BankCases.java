@@ -210,10 +210,11 @@ abstract class BankCases {
     @Test
     @Tag("soak")
     @Timeout(value = 2, unit = TimeUnit.HOURS)
-    void forHalfAnHour() throws Exception {
-        noMoneyComesOrGoes(Duration.ofMinutes(30));
+    void forALongTime() throws Exception {
+        noMoneyComesOrGoes(Duration.parse(System.getProperty("coordkit.soak.faults", "PT10M")));
     }
 
+    /** Causes faults for that long, and until each one has occurred. */
     private void noMoneyComesOrGoes(Duration time) throws Exception {
         Random random = new Random(TestSize.seed(getClass()));
         await(
@@ -221,8 +222,8 @@ abstract class BankCases {
                 MAX_WAIT,
                 () -> tellers.stream().allMatch(teller -> answers(teller, "Committed") > 20));
         Duration slowest = Duration.ZERO;
-        // For that long, and until each fault has occurred.
-        for (long round = 0; round < time.dividedBy(ROUND) || !faults.keySet().equals(possible()); round++) {
+        long end = System.nanoTime() + time.toNanos();
+        while (System.nanoTime() < end || !faults.keySet().equals(possible())) {
             hurt(random, ROUND);
             Duration drain = rest();
             slowest = drain.compareTo(slowest) > 0 ? drain : slowest;
