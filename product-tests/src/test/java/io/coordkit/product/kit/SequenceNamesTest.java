@@ -13,8 +13,10 @@ import java.sql.SQLException;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** The names of ID sequences, and what the log says about a sequence that may not be the intended one. */
+@Isolated("reads the lines that all threads log")
 class SequenceNamesTest {
     private final DataSource database = Database.H2.create();
     private final LoggedLines log = new LoggedLines();
