@@ -31,6 +31,7 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /**
  * How often a committed transaction forces something to disk, as the operating system counts it. It is at most once,
@@ -38,6 +39,7 @@ import org.junit.jupiter.api.io.TempDir;
  * {@code GroupCommitTest} checks that threads share their forces.
  */
 @Tag("soak") // not every machine lets processes be traced
+@Isolated("the slower the transactions, the more periodic writes count for each")
 class ForcedWritesTest {
     private static final int TRANSACTIONS = 1_000;
     /** When a log is closed, it may have one more record to force. */
