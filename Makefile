@@ -57,16 +57,15 @@ conformance-table: ## write the table of coord-testkit/CONFORMANCE.md from the r
 
 # At full size, one module keeps two processors busy. Beside others, its tests exceed their time limits.
 soak: MODULES_AT_ONCE ?= $(shell echo $$((($$(getconf _NPROCESSORS_ONLN) + 2) / 3)))
-soak: FAULTS ?= PT10M
 soak: ## run everything at full size and with new seeds, then make faults and make conformance; SOAK='id-segment -Dcoordkit.soak.ids=1000000' runs only one module; FAULTS=PT1M shortens the tests under faults
 	scripts/released-jars
 	scripts/install-test-servers --soak
 	MODULES_AT_ONCE=$(MODULES_AT_ONCE) scripts/run-tests $(SOAK) -Pall-suites -Psoak -Dcoordkit.full=true \
-		-Dcoordkit.soak.faults=$(FAULTS)
+		$(if $(FAULTS),-Dcoordkit.soak.faults=$(FAULTS))
 	$(if $(SOAK),,scripts/run-tests coord-spring-boot-starter -Dboot=4.1)
 	$(if $(SOAK),,scripts/test-oldest-clients)
 	$(if $(SOAK),,$(MAKE) compatibility)
-	$(if $(SOAK),,$(MAKE) faults FAULTS=$(FAULTS))
+	$(if $(SOAK),,$(MAKE) faults FAULTS=$(or $(FAULTS),PT10M))
 	$(if $(SOAK),,$(MAKE) conformance)
 	$(if $(SOAK),,$(MAKE) conformance BACKEND=facade ROUNDS=4 SEED=$$(date +%s))
 

@@ -173,7 +173,7 @@ class ShedLockSuiteTest {
             super(() -> Locks.open(URI, SETTINGS, CoordObserver.NONE));
         }
 
-        /** Its busy threads can delay an answer beyond the default timeout. Other tests have too short leases for this one. */
+        /** Busy threads can delay a node beyond the default timeout. The other tests' short leases need that default. */
         @Test
         @Override
         public void fuzzTestShouldPass() throws ExecutionException, InterruptedException {

@@ -211,7 +211,7 @@ abstract class BankCases {
     @Tag("soak")
     @Timeout(value = 2, unit = TimeUnit.HOURS)
     void forALongTime() throws Exception {
-        noMoneyComesOrGoes(Duration.parse(System.getProperty("coordkit.soak.faults", "PT10M")));
+        noMoneyComesOrGoes(Duration.parse(System.getProperty("coordkit.soak.faults", "PT30M")));
     }
 
     /** Causes faults for that long, and until each one has occurred. */
