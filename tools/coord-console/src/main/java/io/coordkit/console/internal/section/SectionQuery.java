@@ -35,6 +35,10 @@ public record SectionQuery(Map<String, String> filters, String after, int limit)
         return Optional.ofNullable(filters.get(name)).filter(value -> !value.isEmpty());
     }
 
+    public boolean isFiltered() {
+        return !filters.values().stream().allMatch(String::isEmpty);
+    }
+
     /** Whether an item of a store passes the filter {@link #CAUSE}. */
     public boolean fitsCause(Object item) {
         return filter(CAUSE)

@@ -122,16 +122,22 @@ public final class BranchSection implements Section, StoredValues {
         String after = position[1];
         for (int i = Integer.parseInt(position[0]); i < admins.size(); i++) {
             int room = query.limit() - rows.size();
-            List<BranchDetails> page = admins.get(i).list(after, room);
-            page.stream()
+            int wanted = query.isFiltered() ? BranchAdmins.SEARCH_PAGE : room;
+            List<BranchDetails> read = admins.get(i).list(after, wanted);
+            List<BranchDetails> found = read.stream()
                     .filter(branch -> !onlyAttention || !branch.problem().isEmpty())
                     .filter(query::fitsCause)
                     .filter(branch -> query.filter("participant")
                             .map(branch.participant()::equals)
                             .orElse(true))
-                    .forEach(branch -> rows.add(BranchViews.row(branch)));
-            if (page.size() == room) {
-                return new SectionPage(rows, i + " " + page.get(room - 1).id());
+                    .limit(room)
+                    .toList();
+            found.forEach(branch -> rows.add(BranchViews.row(branch)));
+            if (found.size() == room) {
+                return new SectionPage(rows, i + " " + found.getLast().id());
+            }
+            if (read.size() == wanted) {
+                return new SectionPage(rows, i + " " + read.getLast().id());
             }
             after = "";
         }

@@ -17,6 +17,7 @@ import io.coordkit.console.internal.section.SectionRow;
 import io.coordkit.outbox.OutboxAdmin;
 import io.coordkit.testkit.TestSize;
 import io.coordkit.testkit.server.Servers;
+import io.coordkit.txn.internal.BranchAdmins;
 import io.coordkit.txn.spi.Operation;
 import java.lang.reflect.Proxy;
 import java.nio.file.Path;
@@ -24,6 +25,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import org.assertj.core.groups.Tuple;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -149,6 +151,27 @@ class CausesTest {
                                 copies.oldest() + "/1"),
                         tuple("Branch of 'card': an operator has stopped its call", 1L, "order-1/1"));
             }
+        }
+    }
+
+    @Test
+    void searchAmongManyBranches_takesFewQueries_andMissesNone() throws Exception {
+        String database = database("PostgreSQL");
+        int copies = BranchAdmins.SEARCH_PAGE + 100;
+        try (FailingBranch branch = new FailingBranch(database, false, Operation.CONFIRM)) {
+            Section section = branch.section();
+            new Copies(database, copies).ofBranch("coordkit_tcc_guard", "order-1");
+            section.act(new ActionRequest("stop", "order-1/1", "", "ada", "to check"));
+            List<Group> groups = section.attention().groups();
+            Map<String, String> stopped = groups.getLast().filters();
+
+            SectionPage first = section.list(new SectionQuery(stopped, "", 50));
+            SectionPage second = section.list(new SectionQuery(stopped, first.next(), 50));
+
+            assertThat(first.rows()).isEmpty();
+            assertThat(second.rows()).extracting(SectionRow::key).containsExactly("order-1/1");
+            assertThat(second.next()).isEmpty();
+            assertThat(keys(section, groups.getFirst())).hasSize(copies).doesNotHaveDuplicates();
         }
     }
 

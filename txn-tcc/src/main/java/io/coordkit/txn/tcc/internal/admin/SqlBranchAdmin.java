@@ -16,6 +16,7 @@ import io.coordkit.txn.TxnAdmin;
 import io.coordkit.txn.core.internal.participant.BranchTurns;
 import io.coordkit.txn.core.internal.participant.SettledResults;
 import io.coordkit.txn.internal.AttentionCause;
+import io.coordkit.txn.internal.BranchAdmins;
 import io.coordkit.txn.internal.OpenBranch;
 import io.coordkit.txn.internal.PayloadSize;
 import io.coordkit.txn.internal.StoredValues;
@@ -45,7 +46,7 @@ import org.slf4j.LoggerFactory;
 /** Carries out the actions of operators, each in one transaction on the locked row. Thread-safe. */
 public final class SqlBranchAdmin implements BranchAdmin, AttentionCause.Source, StoredValues, OpenBranch.Stoppable {
     private static final Logger log = LoggerFactory.getLogger(SqlBranchAdmin.class);
-    private static final int PAGE = 1_000;
+    private static final int PAGE = BranchAdmins.SEARCH_PAGE;
     private static final int MAX_NAME = 100;
 
     private final RowTransactions rows;
