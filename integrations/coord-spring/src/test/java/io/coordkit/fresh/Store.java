@@ -30,7 +30,6 @@ import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
-import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
@@ -75,12 +74,7 @@ final class Store implements AutoCloseable {
             LocalContainerEntityManagerFactoryBean unit = new LocalContainerEntityManagerFactoryBean();
             unit.setDataSource(pool);
             unit.setManagedTypes(PersistenceManagedTypes.of(Rows.NAMES.toArray(String[]::new)));
-            HibernateJpaVendorAdapter hibernate = new HibernateJpaVendorAdapter();
-            String version = new JdbcTemplate(pool).queryForObject("SELECT VERSION()", String.class);
-            if (String.valueOf(version).contains("MariaDB")) { // MySQL's driver hides that from Hibernate
-                hibernate.setDatabasePlatform("org.hibernate.dialect.MariaDBDialect");
-            }
-            unit.setJpaVendorAdapter(hibernate);
+            unit.setJpaVendorAdapter(Libraries.hibernateFor(pool));
             unit.setJpaPropertyMap(Map.of(
                     "hibernate.generate_statistics", "true",
                     "hibernate.session.events.log", "false",

@@ -1,5 +1,6 @@
 package io.coordkit.participants;
 
+import io.coordkit.spring.Libraries;
 import io.coordkit.txn.spi.BranchCall;
 import jakarta.persistence.EntityManagerFactory;
 import java.util.Objects;
@@ -19,7 +20,6 @@ import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.SharedEntityManagerCreator;
 import org.springframework.orm.jpa.persistenceunit.PersistenceManagedTypes;
-import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
 
 /** The ways in which the steps of the contract write. Each one registers its manager, and its {@link Writes}. */
 enum Library {
@@ -29,7 +29,7 @@ enum Library {
         Writes register(GenericApplicationContext context, DataSource source) {
             LocalContainerEntityManagerFactoryBean bean = new LocalContainerEntityManagerFactoryBean();
             bean.setDataSource(source);
-            bean.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
+            bean.setJpaVendorAdapter(Libraries.hibernateFor(source));
             bean.setManagedTypes(PersistenceManagedTypes.of(Effect.class.getName(), Total.class.getName()));
             bean.afterPropertiesSet();
             EntityManagerFactory factory = Objects.requireNonNull(bean.getObject());
