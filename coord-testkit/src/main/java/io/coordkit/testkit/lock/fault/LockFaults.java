@@ -82,8 +82,8 @@ public final class LockFaults {
     });
 
     /**
-     * Every server is killed and restarted without its data. If the store's fencing tokens may be lower afterwards, the
-     * era of the resource's fence is raised.
+     * Every server is killed and restarted without its data, while the holder continues to write. It may reclaim its
+     * lock, or lose it. If the store's fencing tokens may be lower afterwards, the era of the resource's fence is raised.
      */
     public static final LockFault SERVERS_EMPTIED = new LockFault("servers killed, back without their data", run -> {
         run.keepHolder();
@@ -91,10 +91,10 @@ public final class LockFaults {
         run.raiseEraIfNeeded();
         run.restartEmpty(run.servers());
         long back = System.nanoTime();
-        run.awaitEntryAfter(back);
-        run.awaitRefusalOrTtl();
+        run.waitTtls(4);
+        boolean another = run.hasEntryAfter(back);
         run.letHolderGo();
-        return back;
+        return another ? back : System.nanoTime();
     });
 
     /** For longer than the TTL, the servers execute all requests, but their replies are lost. */
