@@ -79,7 +79,7 @@ public final class Addresses {
         if (account != null && !(isMySql && MYSQL_ACCOUNTS.matcher(account).matches())) {
             return false;
         }
-        if (isMySql && parts.group("hosts").contains("@")) { // the driver ends an account there, even in parentheses
+        if (isMySql && parts.group("hosts").matches("(?s).*[@?#].*")) { // the driver splits there, even in parentheses
             return false;
         }
         if (isPostgreSql && !url.matches("(?s)[^/]*//(?:[^/?]*/[^/?]*)?(?:\\?.*)?")) {

@@ -48,6 +48,8 @@ class AddressesTest {
                 "jdbc:mysql://db/shop?password=a&hush!",
                 "jdbc:mysql://(host=db,password=a,hush)/shop",
                 "jdbc:mysql://(host=db,password=a@hush)/shop",
+                "jdbc:mysql://(host=db,password=a?b]hush)/shop",
+                "jdbc:mysql://(host=db,password=a#hush)/shop",
                 "jdbc:mysql://address=(host=db)(password=a@hush)/shop",
                 "jdbc:mariadb://app:hush@db/shop",
                 "jdbc:postgresql://db?password=hush",

@@ -2,6 +2,7 @@ package io.coordkit.txn.core;
 
 import io.coordkit.BackendUnreachableException;
 import io.coordkit.ConfigurationException;
+import io.coordkit.internal.logging.Addresses;
 import io.coordkit.internal.logging.LogText;
 import io.coordkit.txn.TxnState;
 import io.coordkit.txn.TxnStatus;
@@ -97,7 +98,7 @@ public final class FileTxnLog implements TxnLog {
         } catch (IllegalArgumentException | FileSystemNotFoundException e) {
             throw new ConfigurationException(
                     "A transaction log in files needs a URI such as file:/var/lib/shop/txn, was '"
-                            + LogText.excerpt(uri) + "'",
+                            + LogText.excerpt(Addresses.masked(uri.toString())) + "'",
                     e);
         }
     }

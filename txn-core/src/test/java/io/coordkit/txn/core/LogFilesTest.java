@@ -310,5 +310,7 @@ class LogFilesTest {
                     .isInstanceOf(ConfigurationException.class)
                     .hasMessageContaining(bad);
         }
+        assertThatThrownBy(() -> FileTxnLog.open(URI.create("postgresql://app:1'hush@db/shop")))
+                .hasMessageContaining("postgresql://***@db/shop");
     }
 }
