@@ -57,6 +57,7 @@ conformance-table: ## write the table of coord-testkit/CONFORMANCE.md from the r
 
 # At full size, one module keeps two processors busy. Beside others, its tests exceed their time limits.
 soak: MODULES_AT_ONCE ?= $(shell echo $$((($$(getconf _NPROCESSORS_ONLN) + 2) / 3)))
+soak: export PATH := $(PATH):/opt/gradle/bin
 soak: ## run everything at full size and with new seeds, then make faults and make conformance; SOAK='id-segment -Dcoordkit.soak.ids=1000000' runs only one module; FAULTS=PT1M shortens the tests under faults
 	scripts/released-jars
 	scripts/install-test-servers --soak
