@@ -19,6 +19,11 @@ record RedisFaultStore(RedisServer server, List<FakedClock> clocks) implements F
     }
 
     @Override
+    public boolean allowsReclaims() {
+        return true;
+    }
+
+    @Override
     public List<String> residue() {
         return RedisResidue.keys(servers(), RedisLockContractTest.KEYS);
     }

@@ -29,6 +29,11 @@ public interface FaultStore extends AutoCloseable {
         return List.of();
     }
 
+    /** Whether a holder can keep its lock after the servers have lost their data. */
+    default boolean allowsReclaims() {
+        return false;
+    }
+
     /** The data of locks that exists on the servers now: keys, leases or nodes, with unique names. */
     List<String> residue();
 

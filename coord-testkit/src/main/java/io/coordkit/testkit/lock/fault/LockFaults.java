@@ -82,8 +82,9 @@ public final class LockFaults {
     });
 
     /**
-     * Every server is killed and restarted without its data, while the holder continues to write. It may reclaim its
-     * lock, or lose it. If the store's fencing tokens may be lower afterwards, the era of the resource's fence is raised.
+     * Every server is killed and restarted without its data, while the holder continues to write. Another process
+     * must get the lock, unless the store {@linkplain FaultStore#allowsReclaims allows reclaims}. If the store's fencing
+     * tokens may be lower afterwards, the era of the resource's fence is raised.
      */
     public static final LockFault SERVERS_EMPTIED = new LockFault("servers killed, back without their data", run -> {
         run.keepHolder();
@@ -91,7 +92,12 @@ public final class LockFaults {
         run.raiseEraIfNeeded();
         run.restartEmpty(run.servers());
         long back = System.nanoTime();
-        run.waitTtls(4);
+        if (run.store().allowsReclaims()) {
+            run.waitTtls(4);
+        } else {
+            run.awaitEntryAfter(back);
+            run.awaitRefusalOrTtl();
+        }
         boolean another = run.hasEntryAfter(back);
         run.letHolderGo();
         return another ? back : System.nanoTime();
