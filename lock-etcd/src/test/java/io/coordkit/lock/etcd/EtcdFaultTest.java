@@ -8,8 +8,10 @@ import io.coordkit.testkit.server.EtcdServer;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 
 /** One etcd that keeps its data. */
+@Tag("extended")
 class EtcdFaultTest extends LockFaultSuite {
 
     @Override

@@ -19,9 +19,11 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Effects on locks that only a cluster has: silent shards and moving slots. */
+@Tag("extended")
 class RedisClusterTest {
     /** Longer than a busy machine may delay a renewal. */
     private static final Duration TTL = ofSeconds(18);

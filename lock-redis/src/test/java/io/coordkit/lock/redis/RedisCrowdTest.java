@@ -20,9 +20,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Thousands of locks at once: the connections, threads and calls that they need, and the keys that they leave. */
+@Tag("extended")
 class RedisCrowdTest {
     private static final Duration MAX_WAIT = ofMinutes(2);
     /** The highest grant of each bucket, and the marker. */

@@ -2,6 +2,7 @@ package io.coordkit.lock.redis;
 
 import io.coordkit.redis.internal.RedisAddress;
 import io.coordkit.redis.redisson.internal.RedissonConnection;
+import org.junit.jupiter.api.Tag;
 import org.redisson.Redisson;
 import org.redisson.api.RedissonClient;
 import org.redisson.config.BaseConfig;
@@ -9,6 +10,7 @@ import org.redisson.config.Config;
 import org.redisson.config.SubscriptionMode;
 
 /** The application's client has the settings that the page about production asks for. */
+@Tag("extended")
 class RedissonFailoverTest extends RedisFailoverCases {
     private static final int PING_MILLIS = 3_000;
 

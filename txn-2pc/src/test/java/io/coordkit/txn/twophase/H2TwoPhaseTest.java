@@ -27,9 +27,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.XAConnection;
 import javax.sql.XADataSource;
 import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** On H2 in memory. */
+@Tag("extended")
 class H2TwoPhaseTest extends TwoPhaseContract {
     @Override
     XADataSource database() {

@@ -11,6 +11,7 @@ import org.jdbi.v3.core.JdbiException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("extended")
 class MariaDbSwitchoverTest extends BinlogSwitchoverCases {
     MariaDbSwitchoverTest() {
         super(SqlEndpoint.mariaDb());

@@ -4,9 +4,11 @@ import io.coordkit.testkit.server.MariaDbServer;
 import java.sql.SQLException;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.params.provider.Arguments;
 
 /** On MariaDB: each scenario with one number of participants. Together they have all numbers. */
+@Tag("extended")
 class ParticipantCrashTest extends ParticipantCrashCases {
     @BeforeAll
     static void start() throws SQLException {

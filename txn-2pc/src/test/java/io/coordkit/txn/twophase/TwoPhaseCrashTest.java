@@ -10,10 +10,12 @@ import java.util.Set;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.provider.Arguments;
 
 /** On MariaDB: each scenario with one number of branches. Together they have all numbers. */
+@Tag("extended")
 class TwoPhaseCrashTest extends TwoPhaseCrashCases {
     @BeforeAll
     static void start() throws SQLException {

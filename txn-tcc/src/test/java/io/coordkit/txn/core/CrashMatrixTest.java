@@ -40,6 +40,7 @@ import org.junit.jupiter.params.provider.MethodSource;
  * <p>The points are each call to a participant or to the log, and the moments before, during and after each write to
  * the log's file. The test fails if no scenario reaches a point.
  */
+@Tag("extended")
 @Timeout(value = 15, unit = TimeUnit.MINUTES)
 @Tag("slow")
 class CrashMatrixTest {

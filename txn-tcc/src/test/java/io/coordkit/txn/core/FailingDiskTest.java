@@ -42,6 +42,7 @@ import org.junit.jupiter.params.provider.Arguments;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Every operation on the disk fails once in every way, and the machine dies at each one. */
+@Tag("extended")
 @Tag("slow")
 class FailingDiskTest {
     /** By default, each operation fails in one of the ways. If large tests run as a whole, it fails in all of them. */

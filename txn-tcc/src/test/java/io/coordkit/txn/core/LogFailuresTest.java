@@ -35,6 +35,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A coordinator with a failing log acknowledges no decision that is not on disk, and continues without a restart. */
+@Tag("extended")
 @Tag("slow")
 class LogFailuresTest {
     private static final long SEGMENT_BYTES = 700;

@@ -31,6 +31,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("extended")
 @Tag("contract")
 class SeveralProcessesTest {
     private static final int PROCESSES = 3;

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Test;
  * <p>Messages are lost, late, repeated or in the wrong order. A node loses its data at any moment. Clocks differ, and
  * locks are renewed. For each violation, the test prints the shortest sequence of steps.
  */
+@Tag("extended")
 @Tag("slow")
 class RedlockModelTest {
     /** Enough ticks for a grant, the loss of a node's data, its delay of two ticks, and another grant. */

@@ -47,6 +47,7 @@ import org.junit.jupiter.api.Timeout;
  * the customer sends the order again. The customer then has paid once if the log says commit, and otherwise not at all.
  * No authorisation is open.
  */
+@Tag("extended")
 @Timeout(value = 20, unit = TimeUnit.MINUTES)
 @Tag("slow")
 class OutsideCrashMatrixTest {

@@ -25,6 +25,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -33,6 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
  * A real process with a coordinator and its participants gets kill -9. At that moment, it has a payment at each
  * external call: one whose request is still under way, and one whose answer is. The requests arrive after the recovery.
  */
+@Tag("extended")
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class OutsideKillTest {
     private final PaymentService remembering = new PaymentService(true);

@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.coordkit.txn.tcc.model.OneDeciderState.LastBranch;
 import io.coordkit.txn.tcc.model.OneDeciderState.Run;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Only the log decides, in every state that two coordinators, two participants and a log can reach. */
+@Tag("extended")
 class OneDeciderModelTest {
     @Test
     void withoutAFault_nobodyIsToldTwoThings_andEveryReservationCanEnd() {
