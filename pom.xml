@@ -491,7 +491,7 @@
           <version>3.12.0</version>
           <configuration>
             <excludePackageNames>*.internal:*.internal.*:io.coordkit.txn.grpc.v1</excludePackageNames>
-            <skippedModules>coord-testkit,coord-spring-boot-starter,coord-spring-boot3-starter</skippedModules>
+            <skippedModules>coord-testkit</skippedModules>
             <!-- The jars are automatic modules, so the class path is used. -->
             <legacyMode>true</legacyMode>
             <detectOfflineLinks>false</detectOfflineLinks>

@@ -15,6 +15,8 @@
   <description>Locks, ids and transactions as beans of a Spring Boot 3.5 application</description>
 
   <properties>
+    <!-- Javadoc fails on a package without a public class. -->
+    <maven.javadoc.skip>true</maven.javadoc.skip>
     <module.name>io.coordkit.spring.boot3</module.name>
     <!-- Spring Boot chooses the versions, as in applications. Some are older than those of other modules. -->
     <enforcer.skip>true</enforcer.skip>
