@@ -19,7 +19,7 @@ record RedisFaultStore(RedisServer server, List<FakedClock> clocks) implements F
     }
 
     @Override
-    public boolean allowsReclaims() {
+    public boolean reclaimsLocks() {
         return true;
     }
 

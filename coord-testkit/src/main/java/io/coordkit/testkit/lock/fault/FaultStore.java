@@ -30,7 +30,7 @@ public interface FaultStore extends AutoCloseable {
     }
 
     /** Whether a holder can keep its lock after the servers have lost their data. */
-    default boolean allowsReclaims() {
+    default boolean reclaimsLocks() {
         return false;
     }
 

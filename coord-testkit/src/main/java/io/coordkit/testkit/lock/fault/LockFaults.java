@@ -83,7 +83,7 @@ public final class LockFaults {
 
     /**
      * Every server is killed and restarted without its data, while the holder continues to write. Another process
-     * must get the lock, unless the store {@linkplain FaultStore#allowsReclaims allows reclaims}. If the store's fencing
+     * must get the lock, unless the holder can {@linkplain FaultStore#reclaimsLocks reclaim it}. If the store's fencing
      * tokens may be lower afterwards, the era of the resource's fence is raised.
      */
     public static final LockFault SERVERS_EMPTIED = new LockFault("servers killed, back without their data", run -> {
@@ -92,7 +92,7 @@ public final class LockFaults {
         run.raiseEraIfNeeded();
         run.restartEmpty(run.servers());
         long back = System.nanoTime();
-        if (run.store().allowsReclaims()) {
+        if (run.store().reclaimsLocks()) {
             run.waitTtls(4);
         } else {
             run.awaitEntryAfter(back);
